@@ -6,7 +6,12 @@ use std::{
 };
 
 use attestry_api::legal::packs::{CombinedPackRequest, PackSubject};
-use attestry_proof::{cose::Subject, pack::Reader, size::TreeSize};
+use attestry_proof::{
+    cose::Subject,
+    format::{Feature, FormatVersion},
+    pack::Reader,
+    size::TreeSize,
+};
 use attestry_sdk::statements::pack_path;
 use attestry_terminal::show_progress;
 use indicatif::{ProgressBar, ProgressStyle};
@@ -55,6 +60,9 @@ pub struct Arguments {
     /// Export as of this log size, as given in an earlier audit pack [default: the latest].
     #[arg(long, value_name = "SIZE")]
     at: Option<u64>,
+    /// Format version of the tools that will verify the pack [default: the log's].
+    #[arg(long, value_name = "VERSION")]
+    format_version: Option<FormatVersion>,
     /// Purpose of the export: legal, audit or case. It is logged.
     #[arg(long, default_value = "legal")]
     purpose: String,
@@ -91,8 +99,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let pack = tempfile::Builder::new().prefix(".attestry-").suffix(".zip").tempfile_in(folder);
     let pack: NamedTempFile = pack.map_err(unusable)?;
     let is_shown_all = Reader::parse(arguments.reader()).is_some_and(Reader::is_shown_all);
-    let (bytes, submissions, omits_originals) = block_on(async {
+    let (bytes, submissions, omits_originals, format) = block_on(async {
         let client = arguments.caller.connect().await?.for_purpose(&arguments.purpose);
+        if arguments.format_version.is_some() && client.reported_format_version().is_none() {
+            return Err(Failure::refused("this service is too old to offer --format-version"));
+        }
+        let format =
+            arguments.format_version.unwrap_or(client.format_version()).min(FormatVersion::LATEST);
         let at = match arguments.at {
             None => {
                 client.witnessed(TreeSize(client.about().await?.size)).await?.map(|size| size.0)
@@ -101,7 +114,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         };
         let (natives, reader) = (arguments.natives, arguments.reader());
         let bytes = if let [subject] = arguments.subjects[..] {
-            client.pack(&pack_path(subject, natives, Some(reader), at), pack.as_file()).await?
+            let path = pack_path(subject, natives, Some(reader), at);
+            client.pack(&format!("{path}&format_version={format}"), pack.as_file()).await?
         } else {
             let (of, reader) = (arguments.combined(), reader.to_owned());
             let request = CombinedPackRequest { of, reader, natives, at };
@@ -110,7 +124,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
                 bar.set_length(total);
                 bar.set_position(arrived);
             };
-            let bytes = client.combined_pack(&request, pack.as_file(), show).await;
+            let bytes = client.combined_pack_in(format, &request, pack.as_file(), show).await;
             bar.finish_and_clear();
             bytes?
         };
@@ -123,7 +137,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             }
             _ => false,
         };
-        Ok((bytes, submissions, omits_originals))
+        Ok((bytes, submissions, omits_originals, format))
     })?;
     pack.as_file().sync_all().map_err(unusable)?;
     pack.persist_noclobber(out).map_err(|error| unusable(error.error))?;
@@ -141,8 +155,15 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
              export them with --hold ID --natives",
         );
     }
+    if !format.supports(Feature::EarlierVersions) {
+        output.line(format_args!(
+            "  in format version {format}, it has only the current version of each submission; for earlier versions and \
+             for review platforms, add --format-version {}",
+            Feature::EarlierVersions.since()
+        ));
+    }
     output.line("  verify it anywhere with: attestry verify FILE --trust FILE");
-    output.json(&serde_json::json!({ "pack": out, "bytes": bytes, "verified": true, "submissions": submissions, "reader": arguments.reader(), "omits_originals": omits_originals }));
+    output.json(&serde_json::json!({ "pack": out, "bytes": bytes, "verified": true, "submissions": submissions, "reader": arguments.reader(), "omits_originals": omits_originals, "format_version": format }));
     Ok(ExitCode::SUCCESS)
 }
 

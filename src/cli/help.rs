@@ -12,7 +12,10 @@ const GROUPS: [(&str, &[&str]); 9] = [
     ("Dataset consumers", &["release", "check", "use", "sync", "removals", "purge", "webhook"]),
     ("Administrators", &["program", "invite", "approval", "service-account", "draft", "policy"]),
     ("Auditors", &["verify", "custody", "lineage", "monitor", "witness"]),
-    ("Operators", &["serve", "backup", "restore", "migrate", "fsck", "recover-admin", "bench"]),
+    (
+        "Operators",
+        &["serve", "backup", "restore", "migrate", "fsck", "format", "recover-admin", "bench"],
+    ),
 ];
 
 /// A builder method for `#[command(...)]`, because clap has only one heading for subcommands.

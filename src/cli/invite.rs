@@ -13,11 +13,12 @@ use attestry_api::identity::{
     keys::{InviteRequest, PersonRequest},
 };
 use attestry_client::Client;
+use attestry_proof::format::{Feature, FormatVersion};
 use attestry_sdk::members::{program_or_own, sign_grants};
 use attestry_service::{
     identity::{
         invitee::Invitee,
-        roster::{self, ROSTER_BYTES_MAX, RoleColumn, RosterError, Row},
+        roster::{self, ROSTER_BYTES_MAX, RoleColumn, Roster, RosterError, Row},
     },
     kernel::policies::Policies,
     notifications::invitations::Outcome,
@@ -29,6 +30,7 @@ use super::{
     approval, block_on,
     output::{Failure, Output, REFUSED},
     pin::Caller,
+    register::ask,
 };
 
 const AWAITS_APPROVAL: &str = "under dual control, a staff invitation is e-mailed once two officers of the program \
@@ -75,10 +77,25 @@ pub struct Arguments {
     /// Send a new link to --email, or to everyone in --from who has not enrolled. Their earlier links stop working.
     #[arg(long, conflicts_with = "roles")]
     resend: bool,
+    /// Grant the staff roles of a Role column without prompting.
+    #[arg(long, requires = "from")]
+    yes: bool,
+}
+
+impl Arguments {
+    fn reads_roles(&self) -> bool {
+        self.roles.is_empty() && !self.resend
+    }
 }
 
 /// Rows by the roles that they get.
 type Groups = BTreeMap<Vec<String>, Vec<Row>>;
+
+/// Whom the command names.
+enum List<'a> {
+    File(&'a Path, Roster),
+    Address(&'a str),
+}
 
 /// A row, and what happened to it.
 #[derive(Serialize)]
@@ -93,12 +110,9 @@ struct Line {
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let groups = match (&arguments.from, &arguments.email) {
-        (Some(path), _) => read(path, arguments, output)?,
-        (None, Some(email)) if arguments.resend => {
-            let invitee = Invitee { email: email.clone(), ..Invitee::default() };
-            Groups::from([(Vec::new(), vec![Row { number: 1, invitee, problem: None }])])
-        }
+    let list = match (&arguments.from, &arguments.email) {
+        (Some(path), _) => List::File(path, read(path, arguments, arguments.reads_roles())?),
+        (None, Some(email)) if arguments.resend => List::Address(email),
         (None, None) if arguments.resend => {
             return Err(Failure::usage("--resend needs --email ADDRESS or --from FILE"));
         }
@@ -108,7 +122,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let sent = block_on(async {
         let client = arguments.caller.connect().await?;
         let program = program_or_own(&client, arguments.program.as_deref()).await?;
-        for (roles, rows) in groups {
+        for (roles, rows) in list.groups(arguments, client.format_version(), output)? {
             let first = lines.len();
             send(&client, arguments, &program, &roles, rows, &mut lines).await?;
             let waits =
@@ -179,7 +193,7 @@ fn invite_one(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failur
     Ok(ExitCode::SUCCESS)
 }
 
-fn read(path: &Path, arguments: &Arguments, output: &Output) -> Result<Groups, Failure> {
+fn read(path: &Path, arguments: &Arguments, reads_roles: bool) -> Result<Roster, Failure> {
     let unusable = |cause: String| Failure::usage(format!("{}: {cause}", path.display()));
     let mut bytes = Vec::new();
     File::open(path)
@@ -187,29 +201,81 @@ fn read(path: &Path, arguments: &Arguments, output: &Output) -> Result<Groups, F
         .map_err(|error| unusable(error.to_string()))?;
     let policies = Policies::load_trusted(crate::assets::policies()).map_err(Failure::usage)?;
     let rules = policies.reading_rules().map_err(Failure::usage)?;
-    let reads_roles = arguments.roles.is_empty() && !arguments.resend;
     let roster = roster::read_with_roles(rules, &bytes, arguments.sheet.as_deref(), reads_roles);
-    let roster = roster.map_err(|error| match error {
+    roster.map_err(|error| match error {
         RosterError::ChooseSheet(_) => unusable(format!("{error} (--sheet NAME)")),
         _ => unusable(error.to_string()),
-    })?;
-    let default = if reads_roles { vec!["contractor".to_owned()] } else { arguments.roles.clone() };
-    if roster.role_column == RoleColumn::Ignored && !arguments.resend {
-        let cause =
-            if reads_roles { "too few of its cells name a role" } else { "--role is given" };
-        output.caution(format_args!(
-            "the Role column is ignored because {cause}; everyone gets: {}",
-            default.join(", ")
-        ));
+    })
+}
+
+impl List<'_> {
+    fn groups(
+        self,
+        arguments: &Arguments,
+        format: FormatVersion,
+        output: &Output,
+    ) -> Result<Groups, Failure> {
+        let (path, mut roster) = match self {
+            Self::File(path, roster) => (path, roster),
+            Self::Address(email) => {
+                let invitee = Invitee { email: email.to_owned(), ..Invitee::default() };
+                return Ok(Groups::from([(
+                    Vec::new(),
+                    vec![Row { number: 1, invitee, problem: None }],
+                )]));
+            }
+        };
+        let (mut cause, default) = if arguments.reads_roles() {
+            ("too few of its cells name a role".to_owned(), vec!["contractor".to_owned()])
+        } else {
+            ("--role is given".to_owned(), arguments.roles.clone())
+        };
+        if let (RoleColumn::Read(_), Err(unsupported)) =
+            (roster.role_column, format.require(Feature::RoleColumn))
+        {
+            roster = read(path, arguments, false)?;
+            cause = unsupported.to_string();
+        }
+        if roster.role_column == RoleColumn::Ignored && !arguments.resend {
+            output.caution(format_args!(
+                "the Role column is ignored because {cause}; everyone gets: {}",
+                default.join(", ")
+            ));
+        }
+        let mut groups = Groups::new();
+        for row in roster.rows {
+            let own = roster.roles.get(&row.number);
+            let own =
+                own.map(|roles| roles.as_slice().iter().map(|it| it.as_str().to_owned()).collect());
+            groups.entry(own.unwrap_or_else(|| default.clone())).or_default().push(row);
+        }
+        if arguments.reads_roles() && !arguments.dry_run && !arguments.yes {
+            confirm_staff(&groups)?;
+        }
+        Ok(groups)
     }
-    let mut groups = Groups::new();
-    for row in roster.rows {
-        let own = roster.roles.get(&row.number);
-        let own =
-            own.map(|roles| roles.as_slice().iter().map(|it| it.as_str().to_owned()).collect());
-        groups.entry(own.unwrap_or_else(|| default.clone())).or_default().push(row);
+}
+
+/// At a terminal, lists the staff roles that a Role column grants, and asks. A job title may be spelled like a role.
+fn confirm_staff(groups: &Groups) -> Result<(), Failure> {
+    let mut staff = String::new();
+    for (roles, rows) in
+        groups.iter().filter(|(roles, _)| roles.iter().any(|it| it != "contractor"))
+    {
+        for row in rows.iter().filter(|row| row.problem.is_none()) {
+            let email = row.invitee.email.replace(char::is_control, " ");
+            staff += &format!("  row {} ({email}): {}\n", row.number, roles.join(", "));
+        }
     }
-    Ok(groups)
+    if staff.is_empty() {
+        return Ok(());
+    }
+    match ask(&format!("The Role column grants these staff roles:\n{staff}Grant them?")) {
+        Some(false) => {
+            Err(Failure::refused("no one was invited; to ignore the column, add --role contractor"))
+        }
+        Some(true) | None => Ok(()),
+    }
 }
 
 async fn send(

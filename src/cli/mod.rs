@@ -16,6 +16,7 @@ mod draw;
 mod enroll;
 mod export;
 mod flags;
+mod format;
 mod fsck;
 mod help;
 mod invite;
@@ -213,6 +214,10 @@ enum Command {
     ///
     /// Run it on the host, and stop the service first.
     RecoverAdmin(recover_admin::Arguments),
+    /// Show or raise the log's format version.
+    ///
+    /// Run it on the host, and stop the service first.
+    Format(format::Arguments),
     /// Validate policies, and explain or replay their decisions.
     #[command(subcommand)]
     Policy(policy::Command),
@@ -246,6 +251,7 @@ pub fn run() -> ExitCode {
         Command::Monitor(arguments) => monitor::run(&arguments, &output),
         Command::Witness(arguments) => witness::run(&arguments, &output),
         Command::RecoverAdmin(arguments) => recover_admin::run(&arguments, &output),
+        Command::Format(arguments) => format::run(&arguments, &output),
         Command::Logout => login::logout(&output),
         Command::Scrub(arguments) => scrub::run(arguments, &output),
         Command::Model(command) => model::run(&command, &output),

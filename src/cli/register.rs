@@ -32,27 +32,29 @@ pub fn confirm(yes: bool) -> Result<(), Failure> {
     if yes {
         return Ok(());
     }
-    let stdin = std::io::stdin();
-    if !stdin.is_terminal() {
-        return Err(Failure::usage(
+    let question = "These are the exact statements that your key will sign, and the clause texts they refer to. Sign them?";
+    match ask(question) {
+        Some(true) => Ok(()),
+        Some(false) => Err(Failure::refused("nothing was signed or sent")),
+        None => Err(Failure::usage(
             "cannot prompt without a terminal: read the clause texts and statements above, then \
              run again with --yes",
-        ));
+        )),
+    }
+}
+
+/// Asks a question whose default answer is no. Returns `None` if there is no terminal to ask at.
+pub(super) fn ask(question: &str) -> Option<bool> {
+    let stdin = std::io::stdin();
+    if !stdin.is_terminal() {
+        return None;
     }
     let mut stderr = std::io::stderr().lock();
-    let _shown = write!(
-        stderr,
-        "\nThese are the exact statements that your key will sign, and the clause texts they \
-         refer to. Sign them? [y/N] "
-    );
+    let _shown = write!(stderr, "\n{question} [y/N] ");
     let _flushed = stderr.flush();
     let mut answer = String::new();
     let _read = stdin.lock().read_line(&mut answer);
-    if matches!(answer.trim(), "y" | "Y" | "yes") {
-        Ok(())
-    } else {
-        Err(Failure::refused("nothing was signed or sent"))
-    }
+    Some(matches!(answer.trim(), "y" | "Y" | "yes"))
 }
 
 /// Options that show each statement and, without `yes`, ask before signing it.

@@ -22,6 +22,7 @@ use attestry_connectors::{
     witness::settings::WitnessSettings,
 };
 use attestry_http::{EntriesAccess, oidc::settings::OidcSettings, server::TlsFiles};
+use attestry_proof::format::FormatVersion;
 use attestry_service::{
     Service, intake::browser_module::BrowserModule, jobs::Tick, kernel::quotas::Quotas,
 };
@@ -44,6 +45,9 @@ pub struct Arguments {
     /// Name of a new log, such as log.example.com/attestry.
     #[arg(long, value_name = "NAME")]
     origin: Option<String>,
+    /// Format version of a new log, for members whose tools are older. Default: the latest.
+    #[arg(long, value_name = "VERSION")]
+    format_version: Option<FormatVersion>,
     /// Who may read entry bundles.
     #[arg(long, value_enum, default_value = "members")]
     entries: EntriesAccess,
@@ -201,7 +205,14 @@ async fn open(
         witnesses: witnesses.transpose()?,
     };
     let tick = Tick::every(Duration::from_millis(arguments.job_interval));
+    let backends = backends.with_new_log_format(arguments.format_version);
     let listening = app::start_on(storage, backends, identity, &listen, tick).await?;
+    let format = listening.service().format_version().await?;
+    if arguments.format_version.is_some_and(|asked| asked != format) {
+        tracing::warn!(
+            "--format-version applies only to a new log, and this one stays at version {format}; see: attestry format --help"
+        );
+    }
     listening.service().set_quotas(Quotas {
         requests_per_second: NonZeroU32::new(arguments.max_requests_per_second),
         stored_bytes: Some(arguments.max_stored_mib.saturating_mul(1 << 20))
@@ -223,6 +234,13 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     let invitation = listening.first_invitation().await.map_err(start_failure)?;
     output.line(format_args!("attestry is serving {} at {}", log.origin(), listening.base_url()));
     output.line(format_args!("  entries      {}", head.size));
+    let format = listening.service().format_version().await.map_err(Failure::service)?;
+    let advice = if format < FormatVersion::LATEST {
+        "; some features need a later one, see: attestry format --help"
+    } else {
+        ""
+    };
+    output.line(format_args!("  format       version {format}{advice}"));
     output.line(format_args!("  log key      {}", log.verifier_key()));
     output.line(format_args!("  fingerprint  {}", super::trust::fingerprint(log.verifier_key())));
     output.line(format_args!("  API          {}/docs", listening.base_url()));
@@ -246,6 +264,7 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
         "origin": log.origin(),
         "url": listening.base_url(),
         "entries": head.size.0,
+        "format_version": format,
         "node": listening.service().is_node(),
         "log_key": log.verifier_key().to_string(),
         "fingerprint": super::trust::fingerprint(log.verifier_key()),

@@ -10,7 +10,7 @@ use attestry_sdk::sync::{Synced, export_log, sync};
 use attestry_terminal::{block_on, show_progress};
 
 use super::{
-    output::{Failure, Output},
+    output::{Failure, Output, REFUSED},
     pin::Caller,
 };
 
@@ -62,7 +62,14 @@ fn update(state: &Path, arguments: &Arguments, output: &Output) -> Result<ExitCo
         Ok(sync(&client, state, arguments.purpose, &show_progress(output)).await?)
     })?;
     let Synced { from, size, changed, not_usable, suspended, recalled, .. } = &synced;
-    output.good(format_args!("read entries {from} to {size}, with none missing"));
+    match synced.unread.first() {
+        None => output.good(format_args!("read entries {from} to {size}, with none missing")),
+        Some(first) => output.caution(format_args!(
+            "this version cannot read {} of the log's entries, the first of which is entry {first}; update Attestry. \
+             The statuses below are verified, but there may be more",
+            synced.unread.len()
+        )),
+    }
     for (id, change) in changed {
         let (status, purposes) = (&change.status, listed(change.status.purposes()));
         let only = if purposes.is_empty() { purposes } else { format!(" for {purposes} only") };
@@ -85,7 +92,7 @@ fn update(state: &Path, arguments: &Arguments, output: &Output) -> Result<ExitCo
             .line("  no witness cosigned this checkpoint, so there is no proof that it is recent"),
     }
     output.json(&synced);
-    Ok(ExitCode::SUCCESS)
+    Ok(if synced.unread.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(REFUSED) })
 }
 
 fn listed(purposes: impl Iterator<Item = Purpose>) -> String {

@@ -2,7 +2,7 @@
 
 use crate::cli::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 46] = [
+const COMMANDS: [&str; 47] = [
     "approval",
     "monitor",
     "recover-admin",
@@ -41,6 +41,7 @@ const COMMANDS: [&str; 46] = [
     "removals",
     "webhook",
     "waive",
+    "format",
     "ban",
     "migrate",
     "backup",

@@ -1,13 +1,18 @@
 //! `attestry invite --from`: lists as people save them.
 
-use std::{fs, path::Path, process::Command};
+use std::{
+    fs,
+    path::Path,
+    process::{Command, Stdio},
+};
 
 use serde_json::{Value, json};
 
 use crate::cli::{
     mail::MailServer,
+    readme::AT_A_TERMINAL,
     scene::Scene,
-    support::{DONE, REFUSED, USAGE, attestry, text},
+    support::{DONE, REFUSED, USAGE, attestry, finish, text},
 };
 
 /// A workbook with notes, a title, numeric and formatted IDs, a filtered row and a second list.
@@ -125,4 +130,29 @@ fn a_list_gives_its_roles_in_the_administrators_own_program() {
     scene.enroll("rosa", rows[0]["invitation"]["link"].as_str().unwrap());
     let members = scene.run("eve", &["program", "members", "pilot"]).exits(DONE).json();
     assert!(members.to_string().contains(r#"["reviewer"]"#), "{members}");
+}
+
+#[test]
+fn at_a_terminal_a_list_grants_staff_roles_only_after_a_confirmation() {
+    let scene = Scene::new();
+    scene.open("pilot", "reviewed");
+    scene.join("pilot", "admin", "eve");
+    let list = "Name,Email,Role\nAda,ada@example.org,Admin\nCara,cara@example.org,\n";
+    fs::write(scene.path("list.csv"), list).unwrap();
+    let answering = |answer: &str| {
+        let mut command = Command::new("python3");
+        command.args(["-c", AT_A_TERMINAL, r#""$PROGRAM" --json invite --from list.csv"#, answer]);
+        command.current_dir(scene.path("")).env("PROGRAM", env!("CARGO_BIN_EXE_attestry"));
+        command.env("ATTESTRY_SERVER", scene.url()).env("ATTESTRY_KEY", scene.key("eve"));
+        command.stdout(Stdio::piped()).stderr(Stdio::piped());
+        finish(command).says("row 2 (ada@example.org): admin")
+    };
+    let declined = answering("").exits(REFUSED);
+    assert!(!declined.stderr.contains("cara@"), "{declined:?}");
+    // An address that the first run had invited would get no new link.
+    let rows = answering("y").exits(DONE).json()["rows"].clone();
+    for (row, role) in [(0, "admin"), (1, "contractor")] {
+        assert_eq!(rows[row]["roles"], json!([role]));
+        assert!(rows[row]["invitation"]["link"].is_string(), "{rows}");
+    }
 }

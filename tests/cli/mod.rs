@@ -21,6 +21,7 @@ mod deploy;
 mod docs;
 mod evaluation;
 mod export;
+mod format;
 mod handling;
 mod help;
 mod holds;

@@ -7,11 +7,11 @@ use crate::cli::support::{DONE, Service, finish, text};
 const WALKTHROUGH: &str = include_str!("../../docs/guides/WALKTHROUGH.md");
 const ADDRESS: &str = "http://127.0.0.1:8080";
 
-/// Runs a shell line on a terminal of its own, and types `y`.
-const AT_A_TERMINAL: &str = "
+/// Runs a shell line on a terminal of its own, and types the answer that follows it.
+pub const AT_A_TERMINAL: &str = "
 import os, subprocess, sys
 keyboard, terminal = os.openpty()
-os.write(keyboard, b'y\\n')
+os.write(keyboard, sys.argv[2].encode() + b'\\n')
 sys.exit(subprocess.run(['sh', '-c', sys.argv[1]], stdin=terminal).returncode)
 ";
 
@@ -49,7 +49,7 @@ fn every_line_of_the_walkthrough_works_in_order() {
     for line in &lines[1..] {
         let typed = line.replace(ADDRESS, service.url()).replace("SUBMISSION", &submission);
         let mut command = std::process::Command::new("python3");
-        command.args(["-c", AT_A_TERMINAL, &typed.replace("#CODE", &format!("#{code}"))]);
+        command.args(["-c", AT_A_TERMINAL, &typed.replace("#CODE", &format!("#{code}")), "y"]);
         command.current_dir(folder.path()).env("PATH", &path).env("NO_COLOR", "1");
         command.env("XDG_STATE_HOME", folder.path().join("state"));
         command.env_remove("ATTESTRY_SERVER").env_remove("ATTESTRY_KEY");

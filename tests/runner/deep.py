@@ -3,6 +3,7 @@
 import os
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from . import packages, tools
@@ -130,6 +131,17 @@ def _install(checks: Checks) -> list[Step]:
     return [package, command("installing from git", "tests/install", "git", after=[package])]
 
 
+def _released_tools(checks: Checks) -> list[Step]:
+    steps = []
+    after = checks.setup
+    for commit in packages.FORMAT_VERSIONS:
+        # One build at a time.
+        built = Step(f"building {commit}", partial(packages.build_released, commit=commit), after)
+        after = [*checks.setup, built]
+        steps += [built, Step(f"the tools of {commit}", partial(packages.released_tools, commit=commit), after)]
+    return steps
+
+
 def _soak(checks: Checks) -> list[Step]:
     # The overload opens 3,000 connections.
     script = 'ulimit -n 8192 && exec "$0" bench soak'
@@ -147,5 +159,6 @@ GROUPS = {
     "name-model": Group("builds the name model's program, and downloads the models", _name_model),
     "dependencies": Group("cargo-deny, cargo-machete, and Clippy on the benchmarks", _dependencies),
     "install": Group("installs from a package and from git", _install),
+    "released-tools": Group("builds released commits, and runs them against this service", _released_tools),
     "soak": Group("twenty minutes of load, then an overload", _soak),
 }

@@ -7,6 +7,7 @@ use std::{
 
 use attestry_log::guard::{self, FileGuard, Guard, GuardError};
 use attestry_platform::entropy::OsEntropy;
+use attestry_proof::format::FormatVersion;
 use attestry_remote::{Bucket, RemoteError, S3Settings, Transit};
 use attestry_store::{
     ledger::Head,
@@ -25,6 +26,7 @@ pub struct Backends {
     pub(super) vault: Option<Bucket>,
     pub(super) guard: Option<Bucket>,
     pub(super) kek: Option<Kek>,
+    pub(super) new_log_format: Option<FormatVersion>,
     instance_credentials: bool,
 }
 
@@ -90,6 +92,12 @@ impl Backends {
             )));
         }
         Ok(backends)
+    }
+
+    /// Sets the format version of a log that is created in these stores. The default is the latest.
+    #[must_use]
+    pub fn with_new_log_format(self, version: Option<FormatVersion>) -> Self {
+        Self { new_log_format: version, ..self }
     }
 
     fn parse(&self, role: BucketRole, setting: &str, url: &str) -> Result<Bucket, RemoteError> {

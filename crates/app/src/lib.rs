@@ -12,6 +12,8 @@ pub mod database;
 mod error;
 mod first_start;
 pub mod fsck;
+#[doc(hidden)]
+pub mod maintenance;
 mod pairing;
 mod presence;
 pub mod reload;
@@ -196,6 +198,9 @@ impl Application {
         let guard = backends.guard(storage, &origin)?;
         if ledger.head().await?.is_none() {
             first_start::begin(storage, &*guard)?;
+            if let Some((store, version)) = ledger.formats().zip(backends.new_log_format) {
+                store.set_format_version(version).await?;
+            }
         }
         let log = Open {
             origin: origin.clone(),

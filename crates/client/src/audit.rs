@@ -3,7 +3,7 @@
 use std::{fs::File, io::Write as _};
 
 use attestry_api::legal::packs::{CombinedPackRequest, SUBMISSIONS_HEADER};
-use attestry_proof::hash::Hash;
+use attestry_proof::{format::FormatVersion, hash::Hash};
 use reqwest::{Method, Response};
 
 use crate::{Client, failure::Failure};
@@ -27,11 +27,25 @@ impl Client {
         &self,
         request: &CombinedPackRequest,
         file: &File,
+        progress: impl FnMut(u64, u64),
+    ) -> Result<u64, Failure> {
+        self.combined_pack_in(self.format_version(), request, file, progress).await
+    }
+
+    /// As [`Self::combined_pack`], in this format version instead of the log's.
+    ///
+    /// # Errors
+    /// As [`Self::pack`].
+    pub async fn combined_pack_in(
+        &self,
+        format: FormatVersion,
+        request: &CombinedPackRequest,
+        file: &File,
         mut progress: impl FnMut(u64, u64),
     ) -> Result<u64, Failure> {
         /// The start of each member's index.
         const MARK: &[u8] = b"\"attestry/pack/v1\",\n";
-        let path = format!("/api/v1/packs{}", self.stated_purpose('?'));
+        let path = format!("/api/v1/packs?format_version={format}{}", self.stated_purpose('&'));
         let body = serde_json::to_vec(request).map_err(Failure::usage)?;
         let signed = self.signed(Method::POST, &path, Some(Hash::of(&body)))?;
         let answer =

@@ -24,7 +24,7 @@ use std::{
     fs::File,
     io::{self, Write as _},
     path::Path,
-    sync::atomic::{AtomicI64, Ordering},
+    sync::atomic::{AtomicI64, AtomicU32, Ordering},
     time::Duration,
 };
 
@@ -48,6 +48,7 @@ use attestry_platform::{
     limits::{CUSTODY_EVENTS_MAX, ISSUED_AT_AHEAD_MAX_S},
 };
 use attestry_proof::{
+    format::FormatVersion,
     hash::Hash,
     key::Thumbprint,
     size::{LeafIndex, TreeSize},
@@ -84,6 +85,8 @@ pub struct Client {
     purpose: Option<String>,
     /// Seconds by which this machine's clock is ahead of the `Date` of the latest answer.
     clock_ahead_s: AtomicI64,
+    /// The format version that the service last reported; 0 if it has reported none.
+    format_version: AtomicU32,
     witness_listener: Option<fn()>,
 }
 
@@ -107,6 +110,7 @@ impl Client {
         // The default provider may be installed by somebody else already, which serves as well.
         let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let http = reqwest::Client::builder()
+            .user_agent(concat!("attestry/", env!("CARGO_PKG_VERSION")))
             .connect_timeout(CONNECT_TIMEOUT)
             .pool_idle_timeout(REUSE_MAX)
             .redirect(reqwest::redirect::Policy::none())
@@ -121,6 +125,7 @@ impl Client {
             pin: None,
             purpose: None,
             clock_ahead_s: AtomicI64::new(0),
+            format_version: AtomicU32::new(0),
             witness_listener: None,
         })
     }
@@ -378,7 +383,21 @@ impl Client {
     /// # Errors
     /// A [`Failure`] if the service cannot be reached.
     pub async fn about(&self) -> Result<About, Failure> {
-        self.get("/api/v1/log").await
+        Ok(self.about_with_successions().await?.0)
+    }
+
+    /// The log's format version, as of the connection or the last call of [`Client::about`].
+    #[must_use]
+    pub fn format_version(&self) -> FormatVersion {
+        // No release before format versions were reported wrote a later one.
+        self.reported_format_version().unwrap_or(FormatVersion(3))
+    }
+
+    /// `None` if the service reports no format version.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn reported_format_version(&self) -> Option<FormatVersion> {
+        Some(FormatVersion(self.format_version.load(Ordering::Relaxed))).filter(|it| it.0 > 0)
     }
 
     /// The newest checkpoint.

@@ -9,6 +9,7 @@ use std::{
     fs::OpenOptions,
     io::Write as _,
     path::{Path, PathBuf},
+    sync::atomic::Ordering,
 };
 
 use attestry_api::transparency::log::About;
@@ -42,13 +43,16 @@ struct Introduction {
     about: About,
     #[serde(default)]
     successions: Vec<Succession>,
+    #[serde(default)]
+    format_version: u32,
 }
 
 impl Client {
     /// As [`Client::about`], with the successions that the service claims. They are not verified.
     #[doc(hidden)]
     pub async fn about_with_successions(&self) -> Result<(About, Vec<Succession>), Failure> {
-        let Introduction { about, successions } = self.get("/api/v1/log").await?;
+        let Introduction { about, successions, format_version } = self.get("/api/v1/log").await?;
+        self.format_version.store(format_version, Ordering::Relaxed);
         Ok((about, successions))
     }
 }

@@ -66,7 +66,7 @@ impl Card {
         let Ok((statement, attachments)) = SignedStatement::parse(bytes) else { return };
         let header = statement.header();
         let payload = attachments.payload.as_deref();
-        let payload = payload.map(|bytes| Payload::parse(bytes, header.content_type.is_sealed()));
+        let payload = payload.map(|bytes| Payload::read(bytes, header.content_type.is_sealed()));
         match (payload, header.subject) {
             (Some(Ok(ref payload @ Payload::Effort(ref said))), Subject::Submission(id)) => {
                 let Effort { occupation, minutes, .. } = said.body();

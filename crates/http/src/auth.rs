@@ -227,6 +227,8 @@ async fn authenticate(app: &AppState, parts: &Parts) -> Result<Caller, Problem> 
     spend(app, &claims, &key.key).await?;
     // After the token is spent, so that replaying someone's token takes nothing from their quota.
     quota::admit_member(app, parts, &key).await?;
+    let user_agent = parts.headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok());
+    app.service.note_client(user_agent).await?;
     Ok(Caller { key, body, session: None })
 }
 

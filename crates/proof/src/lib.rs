@@ -12,6 +12,7 @@
 
 pub mod cose;
 pub mod custody;
+pub mod format;
 pub mod hash;
 pub mod key;
 pub mod litter;
@@ -19,5 +20,8 @@ pub mod log;
 pub mod manifest;
 pub mod pack;
 pub mod payload;
+#[doc(hidden)]
+#[allow(missing_docs)]
+pub mod record;
 pub mod release;
 pub mod size;

@@ -132,8 +132,17 @@ class Client:
         return cast(Download, result)
 
     def sync(self, state: _Path, *, purpose: Literal["training", "evaluation", "redistribution"] | None = None) -> Sync:
-        """Reads what is new in the log into the file `state`, which `pairs` and `verify_dir` take as `status`."""
-        return cast(Sync, self._run(lambda member: member.sync(state, purpose)))
+        """Reads what is new in the log into the file `state`, which `pairs` and `verify_dir` take as `status`.
+
+        If this version cannot read some entries, it warns and lists them in `["unread"]`. The statuses in the result
+        are verified all the same, but `pairs` and `verify_dir` refuse the file until you have updated Attestry.
+        """
+        result = self._run(lambda member: member.sync(state, purpose))
+        if result.setdefault("unread", []):
+            first = result["unread"][0]
+            message = f"this version cannot read entry {first} of the log, which may recall work; update Attestry"
+            warnings.warn(message, stacklevel=2)
+        return cast(Sync, result)
 
     def purge(
         self,

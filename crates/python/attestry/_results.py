@@ -98,6 +98,8 @@ class Sync(TypedDict):
     """Submissions to delete."""
     not_usable: int
     witnessed_at: str | None
+    unread: list[int]
+    """The positions of entries that need a later version of Attestry. They may suspend or recall more."""
 
 
 class Purge(TypedDict):

@@ -19,8 +19,8 @@ pub const SCHEMA: &str = "attestry-scrub-report/v1";
 pub const TOOL: &str = "attestry-scrub";
 
 /// Version of the tool in reports. The number after `+` rises whenever the same files and rules give another report,
-/// so that the service does not take an older client's report for a false one.
-const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+4");
+/// so that the service does not take an older client's report for a false one. It does not follow the program's version.
+const VERSION: &str = "0.1.0+4";
 
 /// Domain tag that starts the bytes hashed into the id of something not read.
 const NOT_READ_ID_TAG: &[u8] = b"attestry/scrub-not-read/v1";

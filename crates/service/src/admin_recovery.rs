@@ -62,6 +62,7 @@ impl Service {
     ) -> Result<AdminRecovered, ServiceError> {
         let (identity, program) = (&self.identity, asked.program);
         identity.require_program(program).await?;
+        self.kernel.require_format(attestry_proof::format::Feature::AdminRecovery).await?;
         // E-mails wait in the outbox until the service runs.
         self.notifications.has_mail_server.store(true, std::sync::atomic::Ordering::Relaxed);
         let stolen = self.stolen_keys(&asked).await?;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use attestry_proof::{
+    format::Feature,
     hash::Hash,
     key::Thumbprint,
     payload::{
@@ -264,6 +265,7 @@ impl Service {
 
     /// The staff keys of a program that is ready for dual control.
     async fn staff_for_dual_control(&self, program: &str) -> Result<Vec<Thumbprint>, ServiceError> {
+        self.kernel.require_format(Feature::DualControl).await?;
         if self.kernel.has_dual_control(program).await? {
             return Err(not_possible(format!("{program} is already under dual control")));
         }

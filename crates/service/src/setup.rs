@@ -91,6 +91,9 @@ impl Service {
         Box::pin(async move {
             let (identity, earlier) = (&self.identity, self.admit_setup(code, key).await?);
             self.check_setup(setup)?;
+            if setup.dual_control {
+                self.kernel.require_format(attestry_proof::format::Feature::DualControl).await?;
+            }
             let operator = if let Some(record) = earlier {
                 if let Some(wrapped) = wrapped {
                     self.add_wrapped_key(&record, wrapped).await?;

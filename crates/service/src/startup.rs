@@ -11,6 +11,8 @@ impl Service {
     /// A journal that is not the log's, policies that cannot follow the last ones, or a failing store or vault.
     pub fn prepare(&self) -> BoxFuture<'_, Result<(), ServiceError>> {
         Box::pin(async {
+            // Read now, so that no request waits for it.
+            self.kernel.format().await?;
             self.kernel.mark_journal().await;
             let Some(nodes) = self.kernel.ledger.nodes() else {
                 self.repair().await?;

@@ -468,6 +468,12 @@ pub trait Ledger: Send + Sync {
         None
     }
 
+    /// The format version; `None` if this ledger does not store one, and so has the latest.
+    #[doc(hidden)]
+    fn formats(&self) -> Option<&dyn crate::format::Formats> {
+        None
+    }
+
     /// Approvals under dual control; `None` if this ledger does not store them.
     #[doc(hidden)]
     fn governance(&self) -> Option<&dyn crate::identity::governance::Governance> {

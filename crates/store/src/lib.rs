@@ -13,6 +13,8 @@ pub mod effects;
 #[doc(hidden)]
 pub mod fence;
 pub mod files;
+#[doc(hidden)]
+pub mod format;
 pub mod identity;
 pub mod keyring;
 pub mod ledger;

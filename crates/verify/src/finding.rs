@@ -127,7 +127,7 @@ pub enum Fault {
         required: Hash,
     },
     /// The payload is the one signed, and breaks the rules of its kind.
-    #[error("the payload is the one that was signed, but it is invalid: {0}")]
+    #[error("the payload is the one that was signed, but it is not accepted: {}", .0.to_reader())]
     PayloadInvalid(PayloadError),
     /// The payload contradicts the header of its statement.
     #[error("the payload contradicts the header of the statement: {0}")]
@@ -316,6 +316,7 @@ impl Finding {
             Self::Proven(_) => Verdict::Verified,
             Self::Unwitnessed(_) => Verdict::LoggedUnwitnessed,
             Self::NotProven(_) => Verdict::NotProven,
+            Self::Failed(fault) if fault.is_unknown_format() => Verdict::NotProven,
             Self::Failed(_) => Verdict::Failed,
         }
     }
@@ -354,10 +355,20 @@ impl Finding {
 }
 
 impl Fault {
+    /// Whether a later release may have written it, so that nothing is known to be wrong with it.
+    const fn is_unknown_format(&self) -> bool {
+        match self {
+            Self::PayloadInvalid(error) => error.is_unknown(),
+            Self::Malformed(error) => matches!(error, StatementError::UnknownContentType),
+            _ => false,
+        }
+    }
+
     /// Which fault it is; stable.
     #[must_use]
     pub const fn code(&self) -> &'static str {
         match self {
+            _ if self.is_unknown_format() => "unknown-format",
             Self::Malformed(_) => "statement-malformed",
             Self::Signature => "signature-invalid",
             Self::PayloadMismatch { .. } => "payload-mismatch",

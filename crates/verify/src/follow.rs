@@ -10,12 +10,12 @@ mod subjects;
 mod word;
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::io::{self, BufReader, BufWriter, Write as _};
 
-use attestry_proof::cose::{ContentType, SignedStatement, Subject};
-use attestry_proof::hash::Hash;
+use attestry_proof::cose::{ContentType, Header, SignedStatement, StatementError, Subject};
+use attestry_proof::hash::{Hash, leaf_hash};
 use attestry_proof::key::PublicKey;
 use attestry_proof::log::edge::Edge;
 use attestry_proof::log::tile::EntryBundleId;
@@ -23,6 +23,7 @@ use attestry_proof::log::trust::{TrustError, TrustPolicy, TrustedCheckpoint};
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::fields::{Digest, KeyBytes, KeyId};
 use attestry_proof::payload::recall::{Disposition, Recall};
+use attestry_proof::payload::status::SubmissionStatus;
 use attestry_proof::payload::succession::{Lineage, Succession};
 use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::size::{LeafIndex, TreeSize};
@@ -135,6 +136,8 @@ pub struct Follower {
     lineage: Lineage,
     /// `None` if entries were read without listing them.
     subjects: Option<Subjects>,
+    /// Public entries that this version cannot read.
+    unread: BTreeSet<u64>,
 }
 
 /// The same as it is kept.
@@ -157,6 +160,8 @@ struct Kept<'a, S> {
     successions: Vec<Succession>,
     #[serde(skip_serializing_if = "Option::is_none")]
     subjects: Option<S>,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    unread: BTreeSet<u64>,
 }
 
 /// Reads all words before the map is made: one by one, they would leave half of it empty.
@@ -214,6 +219,7 @@ impl Follower {
             key_ends: Some(Vec::new()),
             lineage: Lineage::default(),
             subjects: Some(Subjects::new()),
+            unread: BTreeSet::new(),
         }
     }
 
@@ -281,7 +287,17 @@ impl Follower {
             return Err(FollowError::State);
         }
         let subjects = kept.subjects.and_then(keep);
-        let Kept { origin, words, recalls, releases, checkpoint, key_ends, successions, .. } = kept;
+        let Kept {
+            origin,
+            words,
+            recalls,
+            releases,
+            checkpoint,
+            key_ends,
+            successions,
+            unread,
+            ..
+        } = kept;
         let (words, lineage) = (words.into_owned(), Lineage::from_iter(successions));
         Ok(Self {
             origin,
@@ -294,6 +310,7 @@ impl Follower {
             key_ends,
             lineage,
             subjects,
+            unread,
         })
     }
 
@@ -320,6 +337,7 @@ impl Follower {
             key_ends: self.key_ends.clone(),
             successions: self.lineage.successions().to_vec(),
             subjects: self.subjects.as_ref(),
+            unread: self.unread.clone(),
         };
         let mut to = BufWriter::new(to);
         serde_json::to_writer(&mut to, &kept)?;
@@ -404,14 +422,29 @@ impl Follower {
     /// write what was kept.
     ///
     /// # Errors
-    /// [`FollowError::NotSettled`], [`FollowError::NotTrusted`], [`FollowError::OtherLog`] or
-    /// [`FollowError::OtherRoot`].
+    /// [`FollowError::NotSettled`], [`FollowError::NotTrusted`], [`FollowError::OtherLog`],
+    /// [`FollowError::OtherRoot`], or that of [`Self::require_all_read`].
     pub fn proven(&self, policy: &TrustPolicy) -> Result<TrustedCheckpoint, FollowError> {
         let note = self.checkpoint.as_ref().ok_or(FollowError::NotSettled)?;
         let policy = policy.clone().following(self.lineage.successions());
         let trusted = policy.evaluate(note.as_bytes())?;
         self.require(&trusted)?;
+        self.require_all_read()?;
         Ok(trusted)
+    }
+
+    /// The public entries that this version cannot read. A submission whose newest status is among them is suspended.
+    #[must_use]
+    pub const fn unread(&self) -> &BTreeSet<u64> {
+        &self.unread
+    }
+
+    /// Fails if an entry could not be read, because it may recall something.
+    ///
+    /// # Errors
+    /// [`FollowError::Unreadable`].
+    pub fn require_all_read(&self) -> Result<(), FollowError> {
+        self.unread.first().map_or(Ok(()), |first| Err(needs_update(*first)))
     }
 
     /// The bundles with the entries from here to the checkpoint, in order.
@@ -457,8 +490,15 @@ impl Follower {
         let mut published = Vec::new();
         for (place, entry) in entries.iter().enumerate().skip(known) {
             let index = LeafIndex(first + place as u64);
-            let statement =
-                SignedStatement::parse_entry(entry).map_err(|_| FollowError::Entry { index })?;
+            let statement = match SignedStatement::parse_entry(entry) {
+                Ok(statement) => statement,
+                Err(StatementError::UnknownContentType) => {
+                    leaves.push(leaf_hash(entry));
+                    self.unread.insert(index.0);
+                    continue;
+                }
+                Err(_) => return Err(FollowError::Entry { index }),
+            };
             let leaf = statement.leaf_hash();
             leaves.push(leaf);
             if let (Some(subjects), Subject::Submission(id)) =
@@ -487,32 +527,51 @@ impl Follower {
         if Hash::of(payload) != said.payload_digest() {
             return Err(refused);
         }
-        let payload = Payload::parse(payload, false).map_err(|_| refused.clone())?;
-        let header = said.statement.header();
-        payload.check(header).map_err(|_| refused.clone())?;
-        if !self.admits(&header.audience) {
+        let (header, payload) = (said.statement.header(), Payload::read(payload, false).ok());
+        if payload.as_ref().is_some_and(|it| it.check(header).is_err())
+            || !self.admits(&header.audience)
+        {
             return Err(refused);
         }
-        if let (Payload::Genesis(genesis), LeafIndex(0)) = (&payload, index) {
-            self.service_key = Some(genesis.body().service_key.public_key.0);
+        match (&payload, index) {
+            (Some(Payload::Genesis(genesis)), LeafIndex(0)) => {
+                self.service_key = Some(genesis.body().service_key.public_key.0);
+            }
+            (None, LeafIndex(0)) => return Err(needs_update(0)),
+            _ => {}
         }
         let key = self.service_key_with(header.issuer).ok_or_else(|| refused.clone())?;
         said.statement.verify(key).map_err(|_| refused)?;
-        match (&payload, header.subject) {
-            (Payload::Status(status), Subject::Submission(id)) => {
-                let word = Word::after(self.words.get(&id).copied(), status.body(), index);
+        // The service signed it, so a payload that cannot be read is no forgery.
+        if payload.is_none() {
+            self.unread.insert(index.0);
+        }
+        self.apply(header, payload.as_ref(), index);
+        Ok(())
+    }
+
+    /// Applies an authentic entry. Without its payload, the header gives the safe conclusion.
+    fn apply(&mut self, header: &Header, payload: Option<&Payload>, index: LeafIndex) {
+        match (header.content_type, header.subject) {
+            (ContentType::Status, Subject::Submission(id)) => {
+                let (status, purposes, recall) = match payload {
+                    Some(Payload::Status(entry)) => {
+                        (entry.body().status, entry.body().purposes.as_slice(), entry.recall())
+                    }
+                    _ => (SubmissionStatus::Uncleared, &[][..], None),
+                };
+                let word = Word::after(self.words.get(&id).copied(), status, purposes, index);
                 self.words.insert(id, word);
-                match status.recall() {
+                match recall {
                     Some(recall) => self.recalls.insert(id, recall.to_vec()),
                     None => self.recalls.remove(&id),
                 };
             }
-            (Payload::KeyRotated(_) | Payload::KeyRevoked(_), Subject::Key(ended)) => {
+            (ContentType::KeyRotated | ContentType::KeyRevoked, Subject::Key(ended)) => {
                 self.key_ends.iter_mut().for_each(|ends| ends.push((KeyId(ended), index.0)));
             }
             _ => {}
         }
-        Ok(())
     }
 
     /// Whether everything taken leads to the checkpoint of this signed note. What was learnt before this says
@@ -537,4 +596,12 @@ impl Follower {
         }
         Err(FollowError::OtherRoot { size: checkpoint.size() })
     }
+}
+
+fn needs_update(index: u64) -> FollowError {
+    let reason = format!(
+        "this version cannot read entry {index} of the log, which may suspend or recall work; update Attestry, and run \
+         `attestry sync` again"
+    );
+    FollowError::Unreadable { reason }
 }

@@ -17,6 +17,7 @@ use attestry_proof::pack::{
 };
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::fields::{Digest, SubmissionId};
+use attestry_proof::record::PACK_DIRECTORY;
 use attestry_proof::size::TreeSize;
 use attestry_timestamp::Certificate;
 use serde::Serialize;
@@ -309,6 +310,14 @@ impl GivenPack {
                 return Err(PackProblem::Issuer { path });
             }
         }
+        for PackFile { path, .. } in &self.found {
+            let Some(name) = path.strip_prefix(PACK_DIRECTORY) else { continue };
+            let at = name.strip_suffix(".cose").and_then(|digits| digits.parse().ok());
+            let verdict = verdicts.get(format!("{}/{path}", self.name).as_str());
+            if !verdict.zip(at).is_some_and(|(verdict, at)| is_here(verdict, at, index)) {
+                return Err(PackProblem::Statement { path: path.clone() });
+            }
+        }
         let signed = (index.origin.as_str(), index.subject, self.index_sha256);
         check_signature(self.signature.as_deref(), signed, verifier)?;
         let record = evidence.check(index).map_err(PackProblem::Contents)?;
@@ -478,9 +487,9 @@ fn read_evidence(
     for (at, statement) in &evidence.statements {
         let Some(bytes) = payloads.get(&statement.payload_digest()) else { continue };
         let sealed = statement.header().content_type.is_sealed();
-        let payload = Payload::parse(bytes, sealed).map_err(|error| PackFault::Unreadable {
+        let payload = Payload::read(bytes, sealed).map_err(|error| PackFault::Unreadable {
             path: statement_path(*at),
-            reason: error.to_string(),
+            reason: error.to_reader(),
         })?;
         evidence.payloads.insert(*at, payload);
     }

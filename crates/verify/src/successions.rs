@@ -20,7 +20,7 @@ pub(crate) fn among(evidence: &[Evidence<'_>]) -> Vec<Succession> {
         let (statement, attachments) = SignedStatement::parse(evidence.statement).ok()?;
         let stored = || evidence.payloads?.get(&statement.payload_digest());
         let bytes = attachments.payload.as_deref().or_else(stored)?;
-        Payload::parse(bytes, false).ok()?.succession().cloned()
+        Payload::read(bytes, false).ok()?.succession().cloned()
     };
     let found = evidence.iter().filter(|it| mentions_genesis(it.statement)).filter_map(of);
     found.collect()

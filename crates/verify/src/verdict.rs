@@ -74,7 +74,7 @@ pub enum PayloadFact {
     Missing,
     /// It has the digest that was signed.
     Matches {
-        /// What it is; `None` for a kind that this version does not know.
+        /// What it is; `None` for a typed record.
         kind: Option<StatementKind>,
         /// Everything it says; empty if not asked for.
         lines: Lines,

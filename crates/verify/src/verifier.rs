@@ -11,7 +11,8 @@ use attestry_proof::log::proof_file::LogProof;
 use attestry_proof::log::tree::verify_inclusion;
 use attestry_proof::log::trust::TrustPolicy;
 use attestry_proof::payload::succession::{Lineage, NewKeys};
-use attestry_proof::payload::{Payload, PayloadError, Speaker};
+use attestry_proof::payload::{Payload, Speaker};
+use attestry_proof::record::TypedRecord;
 
 use crate::checkpoints::{CheckpointBook, Judged};
 use crate::evidence::Evidence;
@@ -189,6 +190,7 @@ impl Verifier {
             is_endorsed,
             verdict: StatementVerdict::new(none, Some(described)),
             payload: None,
+            is_record: false,
             leaf,
         };
         let finding = judgement.examine(&statement, &attachments, evidence);
@@ -249,6 +251,7 @@ struct Judgement<'v> {
     is_endorsed: Endorsement<'v>,
     verdict: StatementVerdict,
     payload: Option<Payload>,
+    is_record: bool,
     leaf: Hash,
 }
 
@@ -303,14 +306,16 @@ impl Judgement<'_> {
             self.verdict.payload = PayloadFact::Missing;
             return Ok(());
         };
-        let payload = match Payload::parse(bytes, header.content_type.is_sealed()) {
+        let payload = match Payload::read(bytes, header.content_type.is_sealed()) {
             Ok(payload) => payload,
-            // A later version has more kinds; the digest still says that this is what was signed.
-            Err(PayloadError::UnknownKind | PayloadError::Schema { .. }) => {
-                self.verdict.payload = PayloadFact::Matches { kind: None, lines: Vec::new() };
+            Err(error) => {
+                let record =
+                    TypedRecord::read(bytes, header).ok_or(Fault::PayloadInvalid(error))?;
+                let lines = if evidence.summaries { record.summary() } else { Vec::new() };
+                self.verdict.payload = PayloadFact::Matches { kind: None, lines };
+                self.is_record = true;
                 return Ok(());
             }
-            Err(error) => return Err(Fault::PayloadInvalid(error)),
         };
         payload.check(header).map_err(Fault::PayloadContradiction)?;
         let lines = if evidence.summaries { payload.summary() } else { Vec::new() };
@@ -418,7 +423,8 @@ impl Judgement<'_> {
             self.verifier.service_key(origin, found).unwrap_or(&identity.service_key).thumbprint();
         let kind = self.payload.as_ref().map(Payload::kind);
         let by_service = kind.map(|kind| kind.speaker() == Speaker::Service);
-        match (found == required, by_service.or((!content_type.is_sealed()).then_some(true))) {
+        let is_reserved = self.is_record || !content_type.is_sealed();
+        match (found == required, by_service.or(is_reserved.then_some(true))) {
             (false, Some(true)) => Err(Fault::NotByService { found, required }),
             (true, Some(false)) => Err(Fault::NotByMember { service: required }),
             _ => Ok(()),

@@ -14,7 +14,7 @@ use attestry_api::identity::keys::KeyInfo;
 use attestry_client::Client;
 use attestry_platform::keys::Signer as _;
 use attestry_proof::{
-    cose::SignedStatement,
+    cose::{SignedStatement, StatementError},
     hash::Hash,
     log::tile::{EntryBundleId, parse_bundle},
 };
@@ -157,8 +157,10 @@ async fn check(
 struct Fetched {
     id: EntryBundleId,
     bytes: Vec<u8>,
-    first: u64,
-    statements: Vec<SignedStatement>,
+    /// Runs of consecutive statements, each with its first position.
+    runs: Vec<(u64, Vec<SignedStatement>)>,
+    /// The positions between the runs, whose content type this version does not know.
+    unknown: Vec<u64>,
     payloads: HashMap<Hash, Vec<u8>>,
 }
 
@@ -166,12 +168,22 @@ async fn fetch(client: &Client, id: EntryBundleId, from: u64) -> Result<Fetched,
     let bytes = client.entry_bundle(id).await?;
     let entries = parse_bundle(&bytes, id.width).map_err(Failure::refused)?;
     let start = id.index * 256;
-    let mut statements = Vec::with_capacity(entries.len());
+    let (mut first, mut run) = (start.max(from), Vec::with_capacity(entries.len()));
+    let (mut runs, mut unknown) = (Vec::new(), Vec::new());
     for (index, entry) in (start..).zip(entries).filter(|(index, _)| *index >= from) {
-        let unreadable = |_| Failure::refused(format!("entry {index} is not a statement"));
-        statements.push(SignedStatement::parse_entry(entry).map_err(unreadable)?);
+        match SignedStatement::parse_entry(entry) {
+            Ok(statement) => run.push(statement),
+            Err(StatementError::UnknownContentType) => {
+                unknown.push(index);
+                runs.push((first, std::mem::take(&mut run)));
+                first = index + 1;
+            }
+            Err(_) => return Err(Failure::refused(format!("entry {index} is not a statement"))),
+        }
     }
-    let public = statements.iter().filter(|statement| !statement.header().content_type.is_sealed());
+    runs.push((first, run));
+    let statements = runs.iter().flat_map(|(_, run)| run);
+    let public = statements.filter(|statement| !statement.header().content_type.is_sealed());
     let digests: Vec<Hash> = public.map(SignedStatement::payload_digest).collect();
     let payloads =
         stream::iter(digests)
@@ -181,7 +193,7 @@ async fn fetch(client: &Client, id: EntryBundleId, from: u64) -> Result<Fetched,
             .buffer_unordered(REQUESTS_AT_ONCE)
             .try_collect()
             .await?;
-    Ok(Fetched { id, bytes, first: start.max(from), statements, payloads })
+    Ok(Fetched { id, bytes, runs, unknown, payloads })
 }
 
 /// Reads up to the newest trusted checkpoint.
@@ -201,14 +213,20 @@ async fn read_new(
     let bundles = follower.bundles_to(&trusted).map_err(refused)?;
     let mut bundles =
         stream::iter(bundles).map(|id| fetch(client, id, from)).buffered(BUNDLES_AHEAD);
-    while let Some(Fetched { id, bytes, first, statements, payloads }) = bundles.try_next().await? {
+    while let Some(Fetched { id, bytes, runs, unknown, payloads }) = bundles.try_next().await? {
         let entries = parse_bundle(&bytes, id.width).map_err(Failure::refused)?;
         for published in follower.take(id, &entries).map_err(refused)? {
             let payload = payloads.get(&published.payload_digest()).map(Vec::as_slice);
             // The monitor reports an invalid entry, and goes on.
             let _reported = follower.hear(&published, payload.unwrap_or_default());
         }
-        monitor.examine(first, &statements, &payloads, follower, findings);
+        for (first, statements) in runs {
+            monitor.examine(first, &statements, &payloads, follower, findings);
+        }
+        for index in unknown {
+            let text = "this entry was not checked: this version does not know its content type, so update Attestry";
+            findings.add(Severity::Problem, index, Kind::UnknownFormat, text.to_owned());
+        }
     }
     follower.settle(&note, client.pin()?.policy()).map_err(refused)
 }

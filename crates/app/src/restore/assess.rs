@@ -6,6 +6,7 @@ use attestry_client::failure::Failure;
 use attestry_log::{guard::Guard, lineage};
 use attestry_platform::keys::LogSigners;
 use attestry_proof::{
+    format::Feature,
     hash::Hash,
     log::note::{KeyKind, VerifierKey},
     payload::{
@@ -53,6 +54,14 @@ pub(super) async fn plan(
 ) -> Result<Option<Succession>, Failure> {
     let head = ledger.head().await.map_err(Failure::service)?;
     let head = head.ok_or_else(|| Failure::refused("the ledger has no entries"))?;
+    if let Some(store) = ledger.formats().filter(|_| request.wants_new_keys) {
+        let version = store.format_version().await.map_err(Failure::service)?;
+        version.require(Feature::NewKeys).map_err(|error| {
+            Failure::refused(format!(
+                "{error}. If you are restoring a backup, finish that without --new-keys first"
+            ))
+        })?;
+    }
     let lineage = lineage::read(ledger).await.map_err(Failure::refused)?;
     let (origin, safeguards) = (lineage.current(first), read_safeguards(guard)?);
     let genesis = ledger.entries(LeafIndex(0), 1).await.map_err(Failure::service)?;

@@ -1,6 +1,10 @@
 // What statements commit to: the kind, who may say it, and what it is about.
 
 const PAYLOAD_MAX = 64 << 10;
+const PAYLOAD_MEMBERS = [
+  "schema", "type", "salt", "envelope", "body", "flags", "recall", "succeeds", "invitation", "signatures", "event", "arrived_on",
+  "title", "originals",
+];
 
 function speakerOf(kind) {
   return typeof kind === "string" && Object.hasOwn(STATEMENT_TYPES, kind) ? STATEMENT_TYPES[kind].speaker : null;
@@ -13,13 +17,19 @@ function subjectOf(kind, payload, issuer) {
   return id ? `urn:uuid:${at(id)}` : `${THUMBPRINT_URI}${key ? at(key) : issuer}`;
 }
 
-// Reads the payload of a statement and compares it with the header.
+/**
+ * Reads the payload of a statement and compares it with the header.
+ * @param {Uint8Array} bytes
+ * @param {any} statement
+ * @returns {any} its known members, with its `kind` and `speaker`
+ */
 function parsePayload(bytes, statement) {
   const what = `the payload of ${statement.what}`;
   require(bytes.length <= PAYLOAD_MAX, `${what} is too long`);
   const payload = jsonOf(bytes, what);
   const speaker = speakerOf(payload?.type);
-  require(speaker !== null, `${what} has an unknown type`);
+  const isCritical = payload?.critical !== undefined && JSON.stringify(payload.critical) !== "[]";
+  require(speaker !== null && !isCritical && !(payload.schema > 2), `${what} needs a later version of this verifier; update Attestry`);
   const kind = payload.type;
   const isPublic = PUBLIC_TYPES.includes(kind);
   const members = ["schema", "type", ...(isPublic ? [] : ["salt"]), ...(speaker === "service" ? [] : ["envelope"]), "body"];
@@ -32,7 +42,9 @@ function parsePayload(bytes, statement) {
   const hasOptionalMembers = payload.schema === 2 && STATEMENT_TYPES[kind].id === "envelope.subject";
   if (hasOptionalMembers && kind === "task-authority" && "title" in payload) members.push("title");
   if (hasOptionalMembers && kind === "redaction-check" && "originals" in payload) members.push("originals");
-  const isForm = hasMembers(payload, members) && (payload.schema === 1 || hasOptionalMembers) &&
+  // A member that no payload of this version has is optional, and is left out.
+  const known = Object.fromEntries(Object.entries(payload).filter(([name]) => PAYLOAD_MEMBERS.includes(name)));
+  const isForm = hasMembers(known, members) && (payload.schema === 1 || hasOptionalMembers) &&
     typeof payload.body === "object" && payload.body !== null &&
     (isPublic || hashOfBase64url(payload.salt) !== null) &&
     (speaker === "service" || (typeof payload.envelope === "object" && payload.envelope !== null));
@@ -41,7 +53,7 @@ function parsePayload(bytes, statement) {
   // A succession with new keys is about the old service key.
   const hasNewKeys = String(payload.succeeds?.signature).includes(".");
   require(hasNewKeys || subjectOf(kind, payload, statement.kid) === statement.subject, `${what} does not match the statement's subject`);
-  return { kind, speaker, ...payload };
+  return { kind, speaker, ...known };
 }
 
 /**

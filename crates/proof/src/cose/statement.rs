@@ -191,7 +191,9 @@ pub enum StatementError {
         found: i64,
     },
     /// Label 259 is not one of the known content types.
-    #[error("the content type of the payload (label 259) is unknown")]
+    #[error(
+        "the content type of the payload (label 259) is unknown; if a later version wrote it, update Attestry"
+    )]
     UnknownContentType,
     /// Claim 1 is not the thumbprint URI of the key identifier.
     #[error("the issuer claim is not the thumbprint URI of the key identifier")]

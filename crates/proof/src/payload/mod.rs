@@ -1,7 +1,7 @@
 //! What people and the service say: the JSON that statements commit to.
 //!
-//! Scope: one type per kind of statement, strict reading ([`Payload::parse`]), one way of writing
-//! ([`Payload::to_bytes`]), the rules that hold within a payload and between a payload and the
+//! Scope: one type per kind of statement, strict reading ([`Payload::parse`]), reading what later releases wrote
+//! ([`Payload::read`]), one way of writing ([`Payload::to_bytes`]), the rules that hold within a payload and between a payload and the
 //! header of its statement ([`Payload::check`]), and a rendering for people that leaves nothing out
 //! ([`Payload::summary`]).
 //!
@@ -50,6 +50,7 @@ pub mod succession;
 pub mod summary;
 pub mod task_authority;
 pub mod text;
+mod tolerant;
 mod types;
 pub mod withdrawal;
 pub(crate) mod words;

@@ -58,7 +58,7 @@ impl<'a> Outline<'a> {
     }
 
     /// Parses one level of an object or array.
-    fn expand(&mut self) {
+    pub(super) fn expand(&mut self) {
         let Self::Unparsed(Cow::Borrowed(raw)) = *self else { return };
         let expanded = match raw.get().as_bytes().first() {
             Some(b'{') => serde_json::from_str(raw.get()).map(Self::Object),

@@ -348,6 +348,11 @@ impl<B: AttestationBody> Attestation<B> {
         self.checked()
     }
 
+    pub(crate) const fn without_originals(mut self) -> Self {
+        self.0.originals = None;
+        self
+    }
+
     /// What every attestation says.
     #[must_use]
     pub const fn envelope(&self) -> &Envelope {
@@ -483,6 +488,11 @@ impl<B: PublicBody> Announcement<B> {
     /// [`PayloadError::Field`] or [`PayloadError::TooLarge`].
     pub fn new(body: B) -> Result<Self, PayloadError> {
         Self::plain(body).checked()
+    }
+
+    /// The same without the inviter of a key and the signatures of a rotation.
+    pub(crate) fn without_evidence(self) -> Self {
+        Self(AnnouncementJson { invitation: None, signatures: None, ..self.0 })
     }
 
     const fn plain(body: B) -> Self {

@@ -20,8 +20,9 @@ use crate::anonymize::PlanError;
 pub use crate::view::{Document, Highlights};
 use crate::{DenyList, File, Plan, Scanner};
 
-/// A service uses only a module that has the same. Raise the number when a request or a response changes.
-pub const INTERFACE: &str = concat!("attestry-browser-module/2 (", env!("CARGO_PKG_VERSION"), ")");
+/// A service uses only a module that has the same. Raise the first number when a request or a response changes. The version
+/// stays as it is, so that an upgrade alone does not make the service refuse its installed module.
+pub const INTERFACE: &str = "attestry-browser-module/2 (0.1.0)";
 
 /// Most bytes of a request's first line, which holds the plan.
 pub const HEAD_BYTES_MAX: usize = 16 << 20;

@@ -13,7 +13,8 @@ use attestry_export::{
     provenance::provenance,
 };
 use attestry_proof::{
-    cose::statement::MAX_STATEMENT_BYTES, manifest::Manifest, release::MemberOpenings,
+    cose::statement::MAX_STATEMENT_BYTES, format::FormatVersion, manifest::Manifest,
+    release::MemberOpenings,
 };
 use attestry_verify::release::{
     ATTESTATIONS, CHECKPOINT, EvaluationSet, FILE_LIST, GIT_ATTRIBUTES, GIT_ATTRIBUTES_TEXT,
@@ -32,6 +33,11 @@ const SUMS: &str = "SHA256SUMS";
 
 /// Writes the documents. The files on disk must match the manifests.
 pub fn write(directory: &Path) -> io::Result<Card> {
+    write_for(FormatVersion::LATEST, directory)
+}
+
+/// As [`write()`], for the verifiers of a format version.
+pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<Card> {
     let mut card = Card::default();
     let mut statements = names(&directory.join(STATEMENTS))?;
     statements.sort_unstable();
@@ -56,7 +62,7 @@ pub fn write(directory: &Path) -> io::Result<Card> {
     let mut openings = OpeningsLines::open(&directory.join(OPENINGS))?;
     let mut tasks = BufWriter::new(recreate(&directory.join(TASKS))?);
     let mut files = BufWriter::new(recreate(&directory.join(FILE_LIST))?);
-    let (mut line, mut order) = (Vec::new(), TaskOrder::default());
+    let (mut line, mut order) = (Vec::new(), TaskOrder::for_format(format));
     while openings.read(&mut line)? {
         let member = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
         card.add_files(&member);

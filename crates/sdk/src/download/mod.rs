@@ -108,6 +108,8 @@ pub async fn download_link(
     let (response, begun) = progress
         .cancellable(async {
             prepare_directory(directory)?;
+            // It tells the format version.
+            client.about().await?;
             let (query, begun) =
                 resume_point(directory).map_err(|error| unusable(directory, &error))?;
             Ok((client.get_answer(&format!("{DOWNLOADS}{secret}{query}")).await?, begun))
@@ -213,7 +215,8 @@ async fn finish(
 ) -> Result<Downloaded, Error> {
     progress.cancellable(async { Ok(write_consistency_proofs(client, directory).await?) }).await?;
     let Card { submissions, files, bytes, .. } =
-        documents::write(directory).map_err(|error| unusable(directory, &error))?;
+        documents::write_for(client.format_version(), directory)
+            .map_err(|error| unusable(directory, &error))?;
     let directory = directory.to_owned();
     let report =
         verify(&Verification::of(vec![directory.clone()], trust.to_owned()), false, progress)?;

@@ -65,7 +65,7 @@ fn purpose_of(directory: &Path, brought: &HashSet<String>) -> io::Result<Option<
 }
 
 fn payload(statement: &[u8]) -> Option<Payload> {
-    Payload::parse(&SignedStatement::parse(statement).ok()?.1.payload?, false).ok()
+    Payload::read(&SignedStatement::parse(statement).ok()?.1.payload?, false).ok()
 }
 
 /// The subject of a status, unless that is final or clears it for `purpose`. As in a fresh download, the service is trusted that other statuses

@@ -259,7 +259,7 @@ fn release_statement(path: &Path) -> Result<(SignedStatement, Release), Failure>
         }
         let bytes = fs::read(&file).map_err(|error| unusable(&file, &error))?;
         let Ok((statement, attachments)) = SignedStatement::parse(&bytes) else { continue };
-        let payload = attachments.payload.as_deref().map(|bytes| Payload::parse(bytes, false));
+        let payload = attachments.payload.as_deref().map(|bytes| Payload::read(bytes, false));
         let Some(Ok(payload)) = payload else { continue };
         let Payload::Release(said) = &payload else { continue };
         if payload.check(statement.header()).is_err() {

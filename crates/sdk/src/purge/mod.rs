@@ -114,7 +114,8 @@ pub struct Purged {
 ///
 /// # Errors
 /// [`Error::LegalHold`], [`Error::NotVerified`] if the rest of the release is damaged, or a directory that is no release of this
-/// log. Nothing is deleted in these cases.
+/// log. Nothing is deleted in these cases. If the log has entries that this version cannot read, the error comes after the
+/// recalls that it can read are carried out.
 pub async fn purge(client: &Client, request: &Purge, progress: &Progress) -> Result<Purged, Error> {
     progress.cancellable(delete_and_confirm(client, request, progress)).await
 }
@@ -133,12 +134,15 @@ async fn delete_and_confirm(
     let still_requested = plan.apply_cases(client, folder.release().0).await?;
     plan.apply_holds(client, folder.release().0, &staging).await?;
     plan.require_none_staged(&staging)?;
-    let affected = [&plan.recalled[..], &plan.suspended, &plan.held, &plan.restated].concat();
+    let mut affected = [&plan.recalled[..], &plan.suspended, &plan.held, &plan.restated].concat();
+    // The rest of the release would not verify with a status that this version cannot read.
+    affected.retain(|it| !known.unread().contains(&it.status_entry.0));
     save_status_entries(client, &folder, &affected).await?;
     progress.check()?;
     let removed = stage_recalled(&folder, &staging, &plan.recalled)?;
     if !affected.is_empty() {
-        documents::write(folder.path()).map_err(|error| folder.unusable(&error))?;
+        documents::write_for(client.format_version(), folder.path())
+            .map_err(|error| folder.unusable(&error))?;
     }
     verify_remainder(client, &folder, &staging, &plan, progress)?;
     if !removed.is_empty() {
@@ -176,6 +180,7 @@ async fn delete_and_confirm(
     if !purged.confirmed.is_empty() {
         staging.signed()?;
     }
+    known.require_all_read().map_err(Failure::refused)?;
     if let Some(submission) = still_requested {
         return Err(Failure::refused(format!(
             "a case asks you to delete {submission}, which has been cleared again: export the \

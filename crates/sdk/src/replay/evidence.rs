@@ -105,7 +105,7 @@ impl<'a> Evidence<'a> {
         if Hash::of(bytes) != digest {
             return Err(invalid_entry(index, "has a payload that does not match the log"));
         }
-        let payload = Payload::parse(bytes, sealed)
+        let payload = Payload::read(bytes, sealed)
             .map_err(|error| invalid_entry(index, &format!("has an invalid payload: {error}")))?;
         let file = self.folder.path().join("payloads").join(format!("{digest}.json"));
         write(&file, bytes)?;

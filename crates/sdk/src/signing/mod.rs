@@ -127,6 +127,7 @@ impl SigningOptions {
         })?;
         let out = self.out.as_deref().unwrap_or(temporary.path());
         client.require_clock()?;
+        client.format_version().admit(payload).map_err(Failure::refused)?;
         let preview =
             Preview::new(std::slice::from_ref(payload), catalogue)?.in_program_of(client).await;
         if let Some(approve) = &self.approver {

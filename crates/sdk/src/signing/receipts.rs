@@ -104,7 +104,7 @@ pub async fn write_context(client: &Client, out: &Path) -> Result<Vec<PathBuf>, 
         let (statement, _) = SignedStatement::parse(&bytes).map_err(Failure::service)?;
         let digest = statement.payload_digest();
         let payload = client.public_payload(digest).await?;
-        if let Ok(Payload::Genesis(genesis)) = Payload::parse(&payload, false)
+        if let Ok(Payload::Genesis(genesis)) = Payload::read(&payload, false)
             && (index == 0 || genesis.succeeds().is_some_and(|it| it.new_keys().is_some()))
         {
             keys.push(genesis.body().service_key.public_key.0);

@@ -113,6 +113,8 @@ impl Draft {
         let payloads = statements(&context, &manifests)
             .and_then(|it| with_originals(it, originals))
             .map_err(Failure::usage)?;
+        let format = job.client.format_version();
+        let payloads = Vec::from_iter(payloads.into_iter().map(|payload| format.fit(payload)));
         payloads.iter().try_for_each(Payload::require_known_codes).map_err(Failure::usage)?;
         Ok(Self { id, sides, report: scan.report().to_vec(), payloads })
     }

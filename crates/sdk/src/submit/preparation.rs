@@ -31,7 +31,7 @@ use crate::{
 
 /// A submission whose files are selected, with the service's clause texts and scanner rules.
 pub struct Preparation<'a> {
-    client: &'a Client,
+    pub(super) client: &'a Client,
     pub(super) submission: &'a Submission,
     pub(super) progress: &'a Progress,
     pub(super) answers: Option<Answers>,

@@ -88,8 +88,10 @@ async fn follow_once(
     let lineage = client.pin()?.policy().lineage();
     let known = known.continued_in(lineage);
     let (note, trusted) = trusted_checkpoint(client, &known).await?;
+    // This version may read what the one that wrote the state could not.
+    let had_unread = !known.unread().is_empty();
     let mut known = read_to(client, known, (&note, &trusted), |_| Ok(())).await?;
-    if !is_full(&known) {
+    if had_unread || !is_full(&known) {
         let nothing = Follower::new(known.origin()).continued_in(lineage);
         known = read_to(client, nothing, (&note, &trusted), |_| Ok(())).await?;
     }

@@ -42,6 +42,9 @@ pub struct Synced {
     pub recalled: Vec<Uuid>,
     /// When a witness last cosigned the checkpoint. Without one, nothing proves that it is recent.
     pub witnessed_at: Option<Timestamp>,
+    /// Public entries that this version cannot read. If there are any, the lists above may be incomplete: update Attestry.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unread: Vec<u64>,
 }
 
 /// A submission's new status.
@@ -97,6 +100,7 @@ pub async fn sync(
         suspended: having(Disposition::Suspended),
         recalled: having(Disposition::Recalled),
         witnessed_at: witnessed_at(&trusted),
+        unread: known.unread().iter().copied().collect(),
     })
 }
 

@@ -54,6 +54,24 @@ delegate! {
         request: PackRequest,
         stated: &'a Stated,
     ) -> Result<CombinedPack, ServiceError>;
+    #[doc(hidden)]
+    async fn audit_pack_in(
+        &'a self,
+        format: Option<attestry_proof::format::FormatVersion>,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        request: PackRequest,
+        stated: &'a Stated,
+    ) -> Result<PackContent, ServiceError>;
+    #[doc(hidden)]
+    async fn combined_pack_in(
+        &'a self,
+        format: Option<attestry_proof::format::FormatVersion>,
+        caller: &'a KeyRecord,
+        scope: PackScope,
+        request: PackRequest,
+        stated: &'a Stated,
+    ) -> Result<CombinedPack, ServiceError>;
     async fn own_statements(
         &'a self,
         caller: &'a KeyRecord,

@@ -114,7 +114,15 @@ pub async fn check(
     progress: &(dyn Fn(Progress) + Sync),
 ) -> Result<Checked, StoreError> {
     let (checked, lineage) = (Checked::default(), Lineage::default());
-    let mut check = Check { subject, findings, progress, checked, lineage, note_key: None };
+    let mut check = Check {
+        subject,
+        findings,
+        progress,
+        checked,
+        lineage,
+        note_key: None,
+        recorded: Default::default(),
+    };
     check.integrity().await;
     let extent = extent(subject.ledger, check.findings).await?;
     let mut facts = Facts::new(subject.log_keys.service);
@@ -143,6 +151,11 @@ struct Check<'a> {
     lineage: Lineage,
     /// The checkpoint key at the entry being checked.
     note_key: Option<attestry_proof::key::PublicKey>,
+    /// The statements that typed records hold, by submission and position.
+    recorded: std::collections::HashMap<
+        uuid::Uuid,
+        std::collections::VecDeque<(i64, attestry_proof::payload::Payload)>,
+    >,
 }
 
 impl Check<'_> {

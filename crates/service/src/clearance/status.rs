@@ -18,7 +18,7 @@ use uuid::Uuid;
 use super::ClearanceService;
 use crate::{
     ServiceError,
-    kernel::{genesis::timestamp, setback, state::state},
+    kernel::{genesis::timestamp, setback},
 };
 
 /// Submissions in one question.
@@ -151,14 +151,15 @@ impl ClearanceService {
         {
             effects.extend(self.notifications.cleared_mail(record).await?);
         }
-        let candidate = state(
-            &*self.kernel.log.signers().service,
-            self.kernel.log.origin(),
-            now.timestamp(),
-            (ContentType::Status, Subject::Submission(record.id)),
-            &payload,
-            ([unchanged].into_iter().chain(due.rests_on).collect(), effects),
-        )?;
+        let candidate = self
+            .kernel
+            .own_entry(
+                now.timestamp(),
+                (ContentType::Status, Subject::Submission(record.id)),
+                &payload,
+                ([unchanged].into_iter().chain(due.rests_on).collect(), effects),
+            )
+            .await?;
         Ok(self.kernel.log.append(candidate).await?.appended)
     }
 }

@@ -29,7 +29,6 @@ use crate::{
         Kernel,
         authorize::{Action, Thing},
         genesis::timestamp,
-        state::state,
     },
 };
 
@@ -330,26 +329,27 @@ impl IdentityService {
             replaces: None,
         };
         let payload = Payload::from(Announcement::invited(body, provenance)?);
-        let candidate = state(
-            &*self.kernel.log.signers().service,
-            self.kernel.log.origin(),
-            now.timestamp(),
-            (ContentType::KeyEnrolled, Subject::Key(thumbprint)),
-            &payload,
-            (
-                preconditions,
-                vec![
-                    Effect::EnrolKey {
-                        key: Box::new(key),
-                        roles: invitation.roles,
-                        program: invitation.program,
-                        person: invitation.person.or(holder),
-                        replaces: None,
-                    },
-                    Effect::UseInvitation { code_digest, by: thumbprint },
-                ],
-            ),
-        )?;
+        let candidate = self
+            .kernel
+            .own_entry(
+                now.timestamp(),
+                (ContentType::KeyEnrolled, Subject::Key(thumbprint)),
+                &payload,
+                (
+                    preconditions,
+                    vec![
+                        Effect::EnrolKey {
+                            key: Box::new(key),
+                            roles: invitation.roles,
+                            program: invitation.program,
+                            person: invitation.person.or(holder),
+                            replaces: None,
+                        },
+                        Effect::UseInvitation { code_digest, by: thumbprint },
+                    ],
+                ),
+            )
+            .await?;
         let logged = self.kernel.append(candidate).await.map_err(ServiceError::from);
         let logged = logged.map_err(|error| match error {
             ServiceError::Log(LogError::Stale(_)) => ServiceError::InvitationInvalid,

@@ -27,7 +27,6 @@ use crate::{
         authorize::{Action, Thing},
         genesis::timestamp,
         sealing::sealed_under,
-        state::state,
     },
 };
 
@@ -186,14 +185,15 @@ impl IdentityService {
         if self.agree_to_hand_over(lost, &approvers).await? {
             effects.push(Effect::HandOver { from: lost, to });
         }
-        let candidate = state(
-            &*self.kernel.log.signers().service,
-            self.kernel.log.origin(),
-            now.timestamp(),
-            (ContentType::KeyEnrolled, Subject::Key(to)),
-            &payload,
-            (preconditions, effects),
-        )?;
+        let candidate = self
+            .kernel
+            .own_entry(
+                now.timestamp(),
+                (ContentType::KeyEnrolled, Subject::Key(to)),
+                &payload,
+                (preconditions, effects),
+            )
+            .await?;
         let logged = self.kernel.append(candidate).await?;
         self.kernel.forget_key(to);
         if !logged.appended {

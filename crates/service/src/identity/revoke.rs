@@ -20,7 +20,6 @@ use crate::{
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,
-        state::state,
     },
 };
 
@@ -123,14 +122,15 @@ impl IdentityService {
         // Of two administrators who revoke each other at once, one comes first and stays.
         let mut preconditions = vec![Precondition::Key { thumbprint, version: record.version }];
         preconditions.extend(by);
-        let candidate = state(
-            &*self.kernel.log.signers().service,
-            self.kernel.log.origin(),
-            now.timestamp(),
-            (ContentType::KeyRevoked, Subject::Key(thumbprint)),
-            &payload,
-            (preconditions, vec![Effect::RevokeKey(thumbprint)]),
-        )?;
+        let candidate = self
+            .kernel
+            .own_entry(
+                now.timestamp(),
+                (ContentType::KeyRevoked, Subject::Key(thumbprint)),
+                &payload,
+                (preconditions, vec![Effect::RevokeKey(thumbprint)]),
+            )
+            .await?;
         let logged = self.kernel.append(candidate).await;
         self.kernel.forget_key(thumbprint);
         match logged {

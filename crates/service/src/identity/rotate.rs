@@ -19,7 +19,6 @@ use crate::{
     kernel::{
         authorize::{Action, Thing},
         genesis::{line, timestamp},
-        state::state,
     },
 };
 
@@ -84,14 +83,15 @@ impl IdentityService {
             person: self.holder_of(caller).await?,
             replaces: caller.replaces,
         };
-        let candidate = state(
-            &*self.kernel.log.signers().service,
-            self.kernel.log.origin(),
-            now.timestamp(),
-            (ContentType::KeyRotated, Subject::Key(from)),
-            &payload,
-            (preconditions, vec![enrol, Effect::HandOver { from, to }]),
-        )?;
+        let candidate = self
+            .kernel
+            .own_entry(
+                now.timestamp(),
+                (ContentType::KeyRotated, Subject::Key(from)),
+                &payload,
+                (preconditions, vec![enrol, Effect::HandOver { from, to }]),
+            )
+            .await?;
         let logged = self.kernel.append(candidate).await;
         self.kernel.forget_key(from);
         self.kernel.forget_key(to);

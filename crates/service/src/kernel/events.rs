@@ -10,7 +10,7 @@ use attestry_proof::{
 };
 use attestry_store::ledger::{Precondition, StoredPayload};
 
-use super::{Kernel, state::state};
+use super::Kernel;
 use crate::ServiceError;
 
 /// Entries read at a time.
@@ -43,9 +43,8 @@ impl Kernel {
         let payload = Payload::from(Announcement::recording(stated.ok_or_else(missing)?, event)?);
         let service = &*self.log.signers().service;
         let about = (ContentType::Policy, Subject::Key(service.public_key().thumbprint()));
-        let origin = self.log.origin();
         let candidate =
-            state(service, origin, self.now(), about, &payload, (preconditions, vec![]))?;
+            self.own_entry(self.now(), about, &payload, (preconditions, vec![])).await?;
         Ok(self.append(candidate).await?.index)
     }
 

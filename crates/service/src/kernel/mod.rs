@@ -11,6 +11,7 @@ pub(crate) mod destruction;
 mod events;
 pub mod explain;
 mod facade;
+pub(crate) mod format;
 pub mod genesis;
 #[doc(hidden)]
 pub mod health;
@@ -23,6 +24,7 @@ pub mod policies;
 #[doc(hidden)]
 pub mod quotas;
 pub mod read;
+pub(crate) mod records;
 pub(crate) mod safeguards;
 pub mod sealing;
 pub(crate) mod setback;
@@ -70,6 +72,7 @@ pub(crate) struct Kernel {
     keys_forgotten: AtomicU64,
     cluster: cluster::Cluster,
     events: events::Events,
+    format: format::State,
     pub(crate) meters: quotas::Meters,
 }
 
@@ -100,6 +103,7 @@ impl Kernel {
             keys_forgotten: AtomicU64::new(0),
             cluster: cluster::Cluster::new(),
             events: events::Events::default(),
+            format: format::State::new(),
             meters: quotas::Meters::new(),
         });
         if let Some(fence) = kernel.ledger.fence() {

@@ -7,32 +7,76 @@ use attestry_proof::{
         content_type::ContentType,
         statement::{Algorithm, Header, Subject, UnsignedStatement},
     },
+    format::Placement,
     hash::Hash,
     payload::Payload,
+    record::Content,
     size::{LeafIndex, TreeSize},
 };
 use attestry_store::ledger::{Candidate, Effect, Precondition, StoredPayload};
+use uuid::Uuid;
 
 use super::{Kernel, sealing::sealing_id};
 use crate::ServiceError;
 
+/// What an entry rests on, and what it changes.
+pub(crate) type Changes = (Vec<Precondition>, Vec<Effect>);
+
 impl Kernel {
-    /// States something that stays sealed: signed by the service, under the key of what it is about.
+    /// Logs an encrypted statement of the service, under the key of what it is about.
     pub(crate) async fn state_sealed(
         &self,
         subject: Subject,
         payload: &Payload,
-        (preconditions, effects): (Vec<Precondition>, Vec<Effect>),
+        changes: Changes,
     ) -> Result<Logged, ServiceError> {
-        let about = (ContentType::Sealed, subject);
-        let signer = &*self.log.signers().service;
-        let (origin, now) = (self.log.origin(), self.now());
-        let mut candidate = state(signer, origin, now, about, payload, (preconditions, effects))?;
-        let (under, digest) = (sealing_id(subject, payload), candidate.payload_digest);
-        let key = self.vault.submission_key(under).await?;
-        let body = self.vault.seal_payload(&key, under, &digest, &payload.to_bytes())?;
-        candidate.payload = StoredPayload::Sealed { under: Some(under), body };
+        let candidate =
+            self.own_entry(self.now(), (ContentType::Sealed, subject), payload, changes).await?;
         Ok(self.append(candidate).await?)
+    }
+
+    /// Signs a payload of the service, in the form that the log's format version allows.
+    pub(crate) async fn own_entry(
+        &self,
+        issued_at: i64,
+        (content_type, subject): (ContentType, Subject),
+        payload: &Payload,
+        changes: Changes,
+    ) -> Result<Candidate, ServiceError> {
+        let placement = self.format().await?.place(payload.clone())?;
+        let (bytes, under) = match placement {
+            Placement::Record(payload) => {
+                let submission = match subject {
+                    Subject::Submission(id) => Some(id),
+                    Subject::Key(_) => None,
+                };
+                let content = Content::statement(&payload);
+                return Box::pin(self.typed_record(submission, content, changes)).await;
+            }
+            Placement::Statement(payload) => (payload.to_bytes(), sealing_id(subject, &payload)),
+        };
+        if content_type.is_sealed() {
+            return self.sealed_entry(subject, under, &bytes, changes).await;
+        }
+        let signer = &*self.log.signers().service;
+        signed(signer, self.log.origin(), issued_at, (content_type, subject), bytes, changes)
+    }
+
+    /// Signs a payload now, and encrypts it with the key of `under`.
+    pub(super) async fn sealed_entry(
+        &self,
+        subject: Subject,
+        under: Uuid,
+        bytes: &[u8],
+        changes: Changes,
+    ) -> Result<Candidate, ServiceError> {
+        let (signer, about) = (&*self.log.signers().service, (ContentType::Sealed, subject));
+        let mut candidate =
+            signed(signer, self.log.origin(), self.now(), about, bytes.to_vec(), changes)?;
+        let key = self.vault.submission_key(under).await?;
+        let body = self.vault.seal_payload(&key, under, &candidate.payload_digest, bytes)?;
+        candidate.payload = StoredPayload::Sealed { under: Some(under), body };
+        Ok(candidate)
     }
 
     /// The positions of the entries that name the log, below this size: genesis and each succession.
@@ -50,11 +94,21 @@ pub fn state(
     signer: &dyn Signer,
     origin: &str,
     issued_at: i64,
-    (content_type, subject): (ContentType, Subject),
+    about: (ContentType, Subject),
     payload: &Payload,
-    (preconditions, effects): (Vec<Precondition>, Vec<Effect>),
+    changes: (Vec<Precondition>, Vec<Effect>),
 ) -> Result<Candidate, ServiceError> {
-    let bytes = payload.to_bytes();
+    signed(signer, origin, issued_at, about, payload.to_bytes(), changes)
+}
+
+fn signed(
+    signer: &dyn Signer,
+    origin: &str,
+    issued_at: i64,
+    (content_type, subject): (ContentType, Subject),
+    bytes: Vec<u8>,
+    (preconditions, effects): Changes,
+) -> Result<Candidate, ServiceError> {
     let payload_digest = Hash::of(&bytes);
     let issuer = signer.public_key().thumbprint();
     let audience = origin.to_owned();

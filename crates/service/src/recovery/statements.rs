@@ -166,6 +166,8 @@ impl Service {
             _ => return Ok(()),
         };
         let Some((preconditions, effects)) = judged else { return Ok(()) };
+        // The operator had raised the version in the part of the log that is lost.
+        Box::pin(kernel.raise_format(attestry_proof::format::FormatVersion::of(&payload))).await?;
         let stored = match under {
             None => StoredPayload::Public(bytes),
             Some(_) => {

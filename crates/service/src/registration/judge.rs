@@ -186,6 +186,7 @@ impl RegistrationService {
         subject: Subject,
         payload: &Payload,
     ) -> Result<Judgement, Rejection> {
+        self.kernel.format().await?.admit(payload)?;
         let kind = payload.kind();
         // Holds, cases and releases have ids of the service's kind.
         let is_about_work =

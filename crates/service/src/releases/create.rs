@@ -26,7 +26,6 @@ use crate::{
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,
-        state::state,
     },
 };
 
@@ -187,14 +186,15 @@ impl ReleasesService {
         effects.extend(self.announcements(&body).await?);
         let payload = Payload::from(Announcement::new(body)?);
         preconditions.push(Precondition::Releasable { release: draft.id, judged_at });
-        let candidate = state(
-            &*self.kernel.log.signers().service,
-            self.kernel.log.origin(),
-            now.timestamp(),
-            (ContentType::Release, Subject::Submission(draft.id)),
-            &payload,
-            (preconditions, effects),
-        )?;
+        let candidate = self
+            .kernel
+            .own_entry(
+                now.timestamp(),
+                (ContentType::Release, Subject::Submission(draft.id)),
+                &payload,
+                (preconditions, effects),
+            )
+            .await?;
         self.kernel.log.append(candidate).await?;
         Ok(())
     }

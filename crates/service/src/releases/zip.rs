@@ -286,7 +286,8 @@ impl<W: Write> Writer<'_, W> {
 
     /// The first pass finds the rows that move to the top.
     fn write_tasks(&mut self) -> io::Result<()> {
-        let mut order = TaskOrder::default();
+        let mut order =
+            TaskOrder::for_format(self.source.wait(self.source.service.kernel.format())?);
         self.source.each_task(&self.set, &self.facts, |row| {
             order.add(row, &row.to_line());
             for purpose in row.permitted_purposes() {

@@ -196,9 +196,9 @@ impl Database {
 
     async fn upgrade(&self) -> Result<(), StoreError> {
         let pool = pools::connections(&self.options, Role::Ledger, self.node, None);
-        let upgraded = schema::migrations().run(&pool).await;
+        let upgraded = schema::upgrade(&pool).await;
         pool.close().await;
-        Ok(upgraded?)
+        upgraded
     }
 
     fn pool(&self, role: Role, watch: Option<&Arc<Watch>>) -> Pool {

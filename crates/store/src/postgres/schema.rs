@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use sqlx::{PgConnection, migrate::Migrator};
+use attestry_proof::format::FormatVersion;
+use sqlx::{PgConnection, PgPool, migrate::Migrator};
 
 use crate::{
     db::{self, Pool},
@@ -11,7 +12,7 @@ use crate::{
 };
 
 /// A step that has run never changes. Each later SQLite step needs one here.
-const STEPS: [(&str, &str); 12] = [
+const STEPS: [(&str, &str); 13] = [
     ("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql")),
     ("0002_key_tree", include_str!("../../migrations/postgres/0002_key_tree.sql")),
     ("0003_nodes", include_str!("../../migrations/postgres/0003_nodes.sql")),
@@ -24,6 +25,7 @@ const STEPS: [(&str, &str); 12] = [
     ("0010_persons", include_str!("../../migrations/postgres/0010_persons.sql")),
     ("0011_governance", include_str!("../../migrations/postgres/0011_governance.sql")),
     ("0012_originals", include_str!("../../migrations/postgres/0012_originals.sql")),
+    ("0013_format_version", include_str!("../../migrations/postgres/0013_format_version.sql")),
 ];
 
 /// Also tells Attestry's schema from another program's.
@@ -48,6 +50,20 @@ pub(super) fn migrations() -> Migrator {
     let mut migrator = migrator(&STEPS);
     migrator.dangerous_set_table_name(STEPS_TABLE);
     migrator
+}
+
+/// Runs the missing steps. First it notes if a release of format version 2 last served the log, because the steps erase
+/// that difference, and an upgrade may be interrupted between any two of them.
+pub(super) async fn upgrade(pool: &PgPool) -> Result<(), StoreError> {
+    const NOTE_FORMAT: &str = "DO $$ BEGIN
+        IF to_regclass('entries') IS NOT NULL AND to_regclass('attestry_migrations') IS NOT NULL THEN
+            IF (SELECT max(version) FROM attestry_migrations) <= 9 AND EXISTS (SELECT 1 FROM entries) THEN
+                COMMENT ON TABLE attestry_migrations IS 'format version 2';
+            END IF;
+        END IF;
+    END $$";
+    sqlx::query(NOTE_FORMAT).execute(pool).await?;
+    Ok(migrations().run(pool).await?)
 }
 
 pub(super) async fn check_server(connection: &mut PgConnection) -> Checked<()> {
@@ -94,6 +110,17 @@ pub(super) async fn contents(connection: &mut PgConnection) -> Checked<Contents>
         migrations().iter().map(|step| (step.version, step.checksum.to_vec())).collect();
     if !known.starts_with(&applied) {
         return Ok(Err("its schema is from a newer version of Attestry; run that version"));
+    }
+    if tables.iter().any(|table| table == "log_format") {
+        let later =
+            sqlx::query_scalar("SELECT EXISTS (SELECT 1 FROM log_format WHERE version > $1)");
+        let is_later: bool =
+            later.bind(i64::from(FormatVersion::LATEST.0)).fetch_one(&mut *connection).await?;
+        if is_later {
+            return Ok(Err(
+                "its log has the format version of a newer version of Attestry; run that version",
+            ));
+        }
     }
     if holds(connection, "SELECT EXISTS (SELECT 1 FROM pending_import)").await? {
         return Ok(Ok(Contents::Import));

@@ -484,6 +484,10 @@ impl Ledger for SqlLedger {
         Some(self)
     }
 
+    fn formats(&self) -> Option<&dyn crate::format::Formats> {
+        Some(self)
+    }
+
     fn governance(&self) -> Option<&dyn crate::identity::governance::Governance> {
         Some(self)
     }

@@ -6,6 +6,7 @@ mod clearance;
 mod confidential;
 mod effects;
 pub(crate) mod files;
+mod format;
 pub(crate) mod identity;
 mod intake;
 pub(crate) mod keyring;

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use attestry_proof::format::FormatVersion;
 use sqlx::SqlitePool;
 
 use super::{
@@ -18,6 +19,40 @@ const READERS: u32 = 4;
 /// The file of spent tokens.
 const TOKENS_FILE: &str = "tokens.db";
 
+/// The last step of the releases of format version 2 and earlier.
+const LAST_STEP_OF_VERSION_2: i64 = 37;
+
+async fn has_table(pool: &SqlitePool, name: &str) -> Result<bool, sqlx::Error> {
+    let query = sqlx::query_scalar("SELECT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = ?)");
+    query.bind(name).fetch_one(pool).await
+}
+
+/// Runs the missing steps, unless a later release wrote the file.
+async fn upgrade(writer: &SqlitePool) -> Result<(), StoreError> {
+    let steps = migrations::ledger();
+    if has_table(writer, "_sqlx_migrations").await? {
+        let last = sqlx::query_scalar("SELECT coalesce(max(version), 0) FROM _sqlx_migrations");
+        let last: i64 = last.fetch_one(writer).await?;
+        let mut is_later = steps.iter().all(|step| step.version < last);
+        if has_table(writer, "log_format").await? {
+            let later = sqlx::query_scalar::<_, bool>(
+                "SELECT EXISTS (SELECT 1 FROM log_format WHERE version > ?)",
+            );
+            is_later |= later.bind(FormatVersion::LATEST.0).fetch_one(writer).await?;
+        }
+        if is_later {
+            let reason =
+                "a newer version of Attestry wrote it; run that version. Nothing was changed";
+            return Err(sqlx::Error::InvalidArgument(reason.to_owned()).into());
+        }
+        // The steps erase this difference, and an upgrade may be interrupted between any two of them.
+        if last <= LAST_STEP_OF_VERSION_2 {
+            sqlx::query("PRAGMA user_version = 2").execute(writer).await?;
+        }
+    }
+    Ok(steps.run(writer).await?)
+}
+
 impl SqliteLedger {
     /// Opens or creates the file and brings its schema up to date.
     ///
@@ -25,7 +60,10 @@ impl SqliteLedger {
     /// [`StoreError`] when the file cannot be opened or is newer than this program.
     pub async fn open(path: &Path) -> Result<Self, StoreError> {
         let writer = pool::open(path, PoolRole::Writer).await?;
-        migrations::ledger().run(&writer).await?;
+        if let Err(error) = upgrade(&writer).await {
+            writer.close().await;
+            return Err(error);
+        }
         let readers = pool::open(path, PoolRole::Readers { connections: READERS }).await?;
         let tokens = pool::open(&path.with_file_name(TOKENS_FILE), PoolRole::Tokens).await?;
         migrations::tokens().run(&tokens).await?;

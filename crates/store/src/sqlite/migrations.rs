@@ -59,6 +59,7 @@ pub(crate) fn ledger() -> Migrator {
         "0039_governance",
         "0040_originals",
         "0041_status_counts",
+        "0042_format_version",
     )
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use attestry_proof::payload::status::{Status, SubmissionStatus};
+use attestry_proof::payload::status::SubmissionStatus;
 use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::size::{LeafIndex, TreeSize};
 use serde::{Deserialize, Serialize};
@@ -86,12 +86,17 @@ impl Word {
         self.allows(Some(purpose)) && self.taken_back(purpose, LeafIndex(size.0)).is_none()
     }
 
-    pub(super) fn after(before: Option<Self>, said: &Status, index: LeafIndex) -> Self {
+    pub(super) fn after(
+        before: Option<Self>,
+        status: SubmissionStatus,
+        purposes: &[Purpose],
+        index: LeafIndex,
+    ) -> Self {
         let not_for = before.map_or([NEVER; PURPOSES], |word| word.not_for);
-        let (status, allowed) = (said.status, [false; PURPOSES]);
+        let allowed = [false; PURPOSES];
         let mut word = Self { status, index: index.0, allowed, not_for };
         for purpose in Purpose::ALL {
-            match said.purposes.contains(purpose) {
+            match purposes.contains(purpose) {
                 true => word.allowed[*purpose as usize] = true,
                 false => word.not_for[*purpose as usize] = index.0,
             }
@@ -102,19 +107,7 @@ impl Word {
 
 #[cfg(test)]
 mod tests {
-    use attestry_proof::payload::fields::{SubmissionId, Timestamp};
-    use uuid::Uuid;
-
     use super::*;
-
-    fn said(purposes: &[Purpose]) -> Status {
-        Status {
-            subject: SubmissionId(Uuid::nil()),
-            status: SubmissionStatus::Cleared,
-            purposes: purposes.to_vec(),
-            effective_at: Timestamp::from_unix_seconds(0).unwrap(),
-        }
-    }
 
     #[test]
     fn what_was_taken_back_and_given_again_is_known() {
@@ -123,7 +116,7 @@ mod tests {
         for (index, purposes) in
             [(3, &[Evaluation][..]), (5, &[]), (8, &[Evaluation, Training]), (9, &[Training])]
         {
-            word = Some(Word::after(word, &said(purposes), LeafIndex(index)));
+            word = Some(Word::after(word, SubmissionStatus::Cleared, purposes, LeafIndex(index)));
             let word = word.as_ref().unwrap();
             let taken = |purpose, from| word.taken_back(purpose, LeafIndex(from)).map(|it| it.0);
             match index {
@@ -140,7 +133,7 @@ mod tests {
         use Purpose::{Evaluation, Training};
         let words = [(3, &[Training][..]), (5, &[Evaluation]), (8, &[Evaluation, Training])];
         let word = words.iter().fold(None, |before, (index, purposes)| {
-            Some(Word::after(before, &said(purposes), LeafIndex(*index)))
+            Some(Word::after(before, SubmissionStatus::Cleared, purposes, LeafIndex(*index)))
         });
         let word = word.unwrap();
         let cleared = |size| word.is_cleared_before(Evaluation, TreeSize(size));

@@ -47,6 +47,8 @@ pub enum Kind {
     NotEntitled,
     /// Dual control was not observed.
     DualControlBypassed,
+    /// A public payload needs a later version of the monitor.
+    UnknownFormat,
 }
 
 /// One thing that a monitor reports.

@@ -111,13 +111,19 @@ impl Monitor {
         findings: &mut Findings,
     ) -> Option<PublicKey> {
         let header = statement.header();
-        let payload = Payload::parse(bytes, false).and_then(|it| it.check(header).map(|()| it));
+        let payload = Payload::read(bytes, false).and_then(|it| it.check(header).map(|()| it));
         let payload = match payload {
             Ok(payload) if Hash::of(bytes) == statement.payload_digest() => payload,
+            Err(error) if error.is_unknown() && Hash::of(bytes) == statement.payload_digest() => {
+                let text = format!("this entry was not checked: {}", error.to_reader());
+                findings.problem(index, Kind::UnknownFormat, text);
+                return self.service_key(header.issuer);
+            }
             invalid => {
                 let cause = invalid
                     .err()
-                    .map_or("it is not the signed one".to_owned(), |it| it.to_string());
+                    .filter(|it| !it.is_unknown())
+                    .map_or("it is not the signed one".to_owned(), |it| it.to_reader());
                 let text = format!(
                     "the payload of this {} entry is invalid: {cause}",
                     header.content_type.as_str()

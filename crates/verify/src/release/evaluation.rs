@@ -168,7 +168,7 @@ impl Stated {
         let Subject::Submission(submission) = header.subject else { return None };
         let facts = match attachments.payload {
             Some(bytes) => {
-                Facts::of(&Payload::parse(&bytes, header.content_type.is_sealed()).ok()?)?
+                Facts::of(&Payload::read(&bytes, header.content_type.is_sealed()).ok()?)?
             }
             None => attached.as_ref()?.facts.as_ref()?.facts.clone(),
         };
@@ -232,7 +232,7 @@ impl EvaluationSet {
     /// Adds a statement if it is a status. Those of one submission must come in log order.
     pub fn add_status(&mut self, statement: &[u8]) {
         let payload = SignedStatement::parse(statement).ok().and_then(|(_, it)| it.payload);
-        let Some(Ok(Payload::Status(said))) = payload.map(|it| Payload::parse(&it, false)) else {
+        let Some(Ok(Payload::Status(said))) = payload.map(|it| Payload::read(&it, false)) else {
             return;
         };
         let said = said.body();

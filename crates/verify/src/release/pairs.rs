@@ -392,7 +392,7 @@ pub(super) fn effort(bytes: &[u8]) -> Option<(Occupation, PairEffort)> {
     let facts = match attachments.payload {
         Some(payload) => {
             let payload =
-                Payload::parse(&payload, statement.header().content_type.is_sealed()).ok()?;
+                Payload::read(&payload, statement.header().content_type.is_sealed()).ok()?;
             Facts::of(&payload)?
         }
         None => SignedFacts::attached_to(bytes).ok()??.facts,

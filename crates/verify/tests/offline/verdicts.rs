@@ -274,11 +274,21 @@ fn a_signed_payload_can_still_be_wrong() {
     assert_eq!(other.finding.code(), "payload-contradicts-header");
     let invalid = judge(text.replacen("\"count\":1", "\"count\":2", 1).into_bytes(), TASK);
     assert_eq!(invalid.finding.code(), "payload-invalid");
-    // Kinds of later versions are taken by their digest alone.
-    let later = text.replace("\"type\":\"manifest\"", "\"type\":\"later\"");
-    let later = judge(later.into_bytes(), TASK);
-    assert_eq!(later.verdict(), Verdict::Verified);
-    assert!(matches!(later.payload, PayloadFact::Matches { kind: None, .. }));
+    let optional = judge(text.replacen('{', "{\"later\":1,", 1).into_bytes(), TASK);
+    assert_eq!(optional.verdict(), Verdict::Verified);
+    assert!(matches!(optional.payload, PayloadFact::Matches { kind: Some(_), .. }));
+    for later in [
+        text.replace("\"type\":\"manifest\"", "\"type\":\"later\""),
+        text.replacen("\"schema\":1", "\"schema\":3", 1),
+        text.replacen('{', "{\"later\":1,\"critical\":[\"later\"],", 1),
+    ] {
+        let verdict = judge(later.into_bytes(), TASK);
+        assert_eq!(
+            (verdict.verdict(), verdict.finding.code()),
+            (Verdict::NotProven, "unknown-format")
+        );
+        assert!(verdict.finding.to_string().contains("update Attestry"), "{}", verdict.finding);
+    }
 }
 
 #[test]

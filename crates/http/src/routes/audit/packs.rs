@@ -4,7 +4,7 @@ use attestry_api::{
     legal::packs::{CombinedPackRequest, PackSubject, SUBMISSIONS_HEADER},
     problem::Problem,
 };
-use attestry_proof::{pack::Reader, size::TreeSize};
+use attestry_proof::{format::FormatVersion, pack::Reader, size::TreeSize};
 use attestry_service::audit::export::{PackRequest, PackScope};
 use axum::{
     body::Body,
@@ -40,6 +40,22 @@ struct PackQuery {
     at: Option<u64>,
 }
 
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct FormatQuery {
+    /// The format version of the tools that will verify the pack. Defaults to the log's. Version 3 adds earlier versions
+    /// of the work, extracted text, and columns for review platforms.
+    format_version: Option<u32>,
+}
+
+impl FormatQuery {
+    /// The tools of a later release read the latest version of this one.
+    fn version(&self) -> Result<Option<FormatVersion>, Problem> {
+        let known = self.format_version.map(|asked| asked.min(FormatVersion::LATEST.0).to_string());
+        known.map(|it| it.parse().map_err(|reason: String| Problem::malformed(reason))).transpose()
+    }
+}
+
 impl PackQuery {
     fn request(&self) -> Result<PackRequest, Problem> {
         let reader = match &self.redact_for {
@@ -57,7 +73,7 @@ impl PackQuery {
 /// is byte-identical for the same log position unless content has been erased.
 #[utoipa::path(
     get, path = "/api/v1/submissions/{id}/pack", tag = "Submissions",
-    params(("id" = uuid::Uuid, Path, description = "Submission"), PackQuery, PurposeQuery),
+    params(("id" = uuid::Uuid, Path, description = "Submission"), PackQuery, FormatQuery, PurposeQuery),
     responses(
         (status = 200, body = Vec<u8>, content_type = "application/zip", description = "The audit pack"),
         (status = 400, body = Problem, description = "Purpose missing, or unknown audience"),
@@ -71,12 +87,14 @@ async fn pack(
     State(app): App,
     Path(id): Path<String>,
     Query(query): Query<PackQuery>,
+    Query(format): Query<FormatQuery>,
     Query(purpose): Query<PurposeQuery>,
     caller: Caller,
 ) -> Result<Response, Problem> {
     let (id, request) = (submission_id(&id)?, query.request()?);
     let stated = purpose.stated(&caller)?;
-    let pack = app.service.audit_pack(&caller.key, id, request, &stated).await?;
+    let pack =
+        app.service.audit_pack_in(format.version()?, &caller.key, id, request, &stated).await?;
     let name = format!("pack-{id}-{}.zip", pack.dossier().size());
     archive(&name, Body::from_stream(std::sync::Arc::clone(&app.service).send_pack(pack)))
 }
@@ -85,7 +103,7 @@ async fn pack(
 /// and load file. An access record is logged for each submission.
 #[utoipa::path(
     post, path = "/api/v1/packs", operation_id = "export_combined_pack", tag = "Takedown",
-    params(PurposeQuery), request_body = CombinedPackRequest,
+    params(FormatQuery, PurposeQuery), request_body = CombinedPackRequest,
     responses(
         (status = 200, body = Vec<u8>, content_type = "application/zip", description = "The audit pack",
             headers(("Attestry-Submissions" = u64, description = "The number of submissions"))),
@@ -98,6 +116,7 @@ async fn pack(
 )]
 async fn combined_pack(
     State(app): App,
+    Query(format): Query<FormatQuery>,
     Query(purpose): Query<PurposeQuery>,
     body: SignedBody,
 ) -> Result<Response, Problem> {
@@ -114,7 +133,7 @@ async fn combined_pack(
         }
         PackSubject::Submissions(ids) => PackScope::Submissions(ids),
     };
-    let pack = service.combined_pack(caller, scope, request, &stated).await?;
+    let pack = service.combined_pack_in(format.version()?, caller, scope, request, &stated).await?;
     let (name, count) = (pack.file_name(), pack.submissions());
     let mut response = archive(&name, Body::from_stream(service.send_combined_pack(pack)))?;
     response.headers_mut().insert(HeaderName::from_static(SUBMISSIONS_HEADER), count.into());

@@ -31,6 +31,8 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
 struct Introduction {
     #[serde(flatten)]
     about: About,
+    /// The log's format version. The service logs only what the tools of this version can read.
+    format_version: u32,
     /// One for each restore after which the log continued under a new origin, oldest first. Omitted if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schema(value_type = Vec<SuccessionSchema>, required = false)]
@@ -79,7 +81,8 @@ struct LastHead {
     get, path = "/api/v1/log", tag = "Log",
     responses((status = 200, body = Introduction, description = "The current state of the log"))
 )]
-async fn about(State(app): App, _: ReadsLog) -> Json<Introduction> {
+async fn about(State(app): App, _: ReadsLog) -> Result<Json<Introduction>, Problem> {
+    let format_version = app.service.format_version().await?.0;
     let (log, policies) = (app.service.log(), app.service.policies());
     let head = log.head();
     let about = About {
@@ -92,7 +95,11 @@ async fn about(State(app): App, _: ReadsLog) -> Json<Introduction> {
         entries_public: app.entries == EntriesAccess::Public,
         clause_sets: policies.clauses().texts().iter().map(ClauseSetInfo::from).collect(),
     };
-    Json(Introduction { about, successions: log.lineage().successions().to_vec() })
+    Ok(Json(Introduction {
+        about,
+        format_version,
+        successions: log.lineage().successions().to_vec(),
+    }))
 }
 
 #[derive(Deserialize, IntoParams)]

@@ -14,6 +14,7 @@ use attestry_export::{
     verifier,
 };
 use attestry_proof::{
+    format::FormatVersion,
     hash::Hash,
     pack::{
         self, MAX_PACK_FILES, PackFile, Reader,
@@ -89,6 +90,18 @@ impl AuditService {
         request: PackRequest,
         stated: &Stated,
     ) -> Result<CombinedPack, ServiceError> {
+        self.combined_pack_in(None, caller, scope, request, stated).await
+    }
+
+    /// As [`Self::combined_pack`], in a format version that the caller names. The default is the log's.
+    pub(in crate::audit) async fn combined_pack_in(
+        &self,
+        format: Option<FormatVersion>,
+        caller: &KeyRecord,
+        scope: PackScope,
+        request: PackRequest,
+        stated: &Stated,
+    ) -> Result<CombinedPack, ServiceError> {
         let mut chosen = self.choose(caller, &scope, request.reader).await?;
         let snapshot = self.kernel.position(request.at).await?;
         let (mut listed, ids) = (0, Vec::from_iter(std::mem::take(&mut chosen.submissions)));
@@ -117,7 +130,7 @@ impl AuditService {
         let of = format!("pack of {}", scope.description());
         let stated =
             Stated { note: Some(request.note(&of, stated.note.as_ref())?), ..stated.clone() };
-        let gathering = self.begin_gathering(request, snapshot).await?;
+        let gathering = self.begin_gathering(request, format, snapshot).await?;
         if request.at.is_some() {
             chosen.items.retain(|item| item.record.stored_at <= gathering.as_of.unix_seconds());
         }
@@ -174,7 +187,7 @@ impl AuditService {
     ) -> impl Stream<Item = io::Result<Bytes>> + Send + 'static {
         let runtime = Handle::current();
         pieces::send(self.kernel.streams.clone(), move |sink| {
-            let is_production = pack.gathering.request.is_production();
+            let is_production = pack.gathering.is_production();
             let writer = Writer {
                 natives: Natives::new(&self, &runtime, is_production)?,
                 service: &self,
@@ -225,7 +238,7 @@ impl<W: Write> Writer<'_, W> {
                 dossier.check().map_err(io::Error::other)?;
                 let people = self.wait(self.service.parties_of(dossier))?;
                 summary.add(dossier, &people)?;
-                self.write_member(dossier, &people)?;
+                self.write_member(dossier, content.records, &people)?;
             }
         }
         self.write_other()?;
@@ -283,14 +296,19 @@ impl<W: Write> Writer<'_, W> {
         if gathering.request.natives {
             let all = (&chosen.items[..], &chosen.about.other[..]);
             let lines = write_items(all, &mut self.natives, &mut self.archive)?;
-            if gathering.request.is_production() {
+            if gathering.is_production() {
                 self.load_file += &lines;
             }
         }
         Ok(())
     }
 
-    fn write_member(&mut self, dossier: &mut Dossier, people: &People) -> io::Result<()> {
+    fn write_member(
+        &mut self,
+        dossier: &mut Dossier,
+        records: Vec<(String, Vec<u8>)>,
+        people: &People,
+    ) -> io::Result<()> {
         let (service, id) = (self.service, dossier.index.subject);
         let mut listed = Vec::new();
         for (name, bytes) in &dossier.policies {
@@ -312,12 +330,14 @@ impl<W: Write> Writer<'_, W> {
         }
         self.wait(service.require_same(dossier))?;
         let mut member = PackWriter::new(Vec::new());
-        for (path, bytes) in dossier.evidence_files() {
+        let mut files = dossier.evidence_files();
+        files.extend(records);
+        for (path, bytes) in files {
             member.add(&path, &bytes)?;
         }
         let load_file = dossier.load_file(md5);
         let bytes = service.finish_pack(dossier, member, (&load_file, listed))?;
-        self.load_file += &match self.pack.gathering.request.is_production() {
+        self.load_file += &match self.pack.gathering.is_production() {
             true => self.natives.lines(dossier, people, &natives_of(id)),
             false => dossier.evidence.combined_load_lines(&dossier.index, &dossier.custody),
         };

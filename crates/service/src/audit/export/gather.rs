@@ -9,6 +9,7 @@ use attestry_policy::takedown::Rules;
 use attestry_proof::{
     cose::{SignedStatement, Subject},
     custody::{CustodyEvent, CustodyRecord, PayloadState},
+    format::{Feature, FormatVersion},
     hash::Hash,
     key::Thumbprint,
     manifest::Manifest,
@@ -17,6 +18,7 @@ use attestry_proof::{
         Payload,
         fields::{Digest, SubmissionId, Timestamp},
     },
+    record::PACK_DIRECTORY,
     size::{LeafIndex, TreeSize},
 };
 use attestry_store::{
@@ -62,6 +64,7 @@ type Found = BTreeMap<u64, Gathered>;
 /// What the packs of one request share.
 pub(super) struct Gathering {
     pub(super) request: PackRequest,
+    format: FormatVersion,
     pub(super) snapshot: Snapshot,
     pub(super) origin: String,
     pub(super) as_of: Timestamp,
@@ -69,6 +72,15 @@ pub(super) struct Gathering {
     rules: Option<Rules>,
     /// The policy bundles that were read, by digest.
     bundles: HashMap<Hash, Vec<PolicyFile>>,
+}
+
+impl Gathering {
+    /// Whether the pack is for a review platform: files for a reader from whom nothing is withheld.
+    pub(super) fn is_production(&self) -> bool {
+        self.request.natives
+            && self.request.reader.is_shown_all()
+            && self.format.supports(Feature::Productions)
+    }
 }
 
 /// The statements of a combined pack that belong to no member.
@@ -87,6 +99,7 @@ impl AuditService {
     pub(super) async fn begin_gathering(
         &self,
         request: PackRequest,
+        format: Option<FormatVersion>,
         snapshot: Snapshot,
     ) -> Result<Gathering, ServiceError> {
         let (size, log) = (snapshot.head.size, &self.kernel.log);
@@ -94,6 +107,7 @@ impl AuditService {
         self.kernel.ledger.timestamps().settle_packs(size).await?;
         Ok(Gathering {
             request,
+            format: format.unwrap_or(self.kernel.format().await?),
             snapshot: self.transparency.cosigned_for_packs(snapshot).await?,
             origin: log.lineage().origin_at(log.origin(), size.0).to_owned(),
             as_of: self.logged_at(LeafIndex(size.0.saturating_sub(1))).await?,
@@ -135,7 +149,8 @@ impl AuditService {
         submission: Uuid,
         gathering: &mut Gathering,
     ) -> Result<PackContent, ServiceError> {
-        let Gathering { request, snapshot, origin, as_of, rules, bundles } = gathering;
+        let is_production = gathering.is_production();
+        let Gathering { request, format, snapshot, origin, as_of, rules, bundles } = gathering;
         let (request, size) = (*request, snapshot.head.size);
         let mut found = Found::new();
         self.add_about(submission, (size, request), &mut found).await?;
@@ -152,7 +167,7 @@ impl AuditService {
         let earlier = self.kernel.log.snapshot(first_size).await?;
         let earlier = earlier.ok_or(ServiceError::NoSuchPosition { size: first_size })?;
         let earlier = self.transparency.cosigned_for_packs(earlier).await?;
-        let (openings, turn) = self.file_lists(submission, request, &found).await?;
+        let (openings, turn) = self.file_lists(submission, request, *format, &found).await?;
         let index = PackIndex {
             schema: PACK_SCHEMA.to_owned(),
             origin: origin.clone(),
@@ -191,7 +206,16 @@ impl AuditService {
             evidence,
             custody,
         };
-        Ok(PackContent { dossier, turn })
+        let mut records = Vec::new();
+        if request.reader.is_shown_all() {
+            for (entry, payload) in self.kernel.records_about(submission, size).await? {
+                let statement =
+                    self.releases.transparent_entry(&entry, snapshot, Some(payload), true).await?;
+                records.push((format!("{PACK_DIRECTORY}{:08}.cose", entry.index.0), statement));
+            }
+        }
+        let is_production = is_production && dossier.index.natives;
+        Ok(PackContent { dossier, records, is_production, turn })
     }
 
     /// Adds every statement about the holds on a submission, and the cases that concern it.
@@ -417,6 +441,7 @@ impl AuditService {
         &self,
         submission: Uuid,
         request: PackRequest,
+        format: FormatVersion,
         found: &Found,
     ) -> Result<(Vec<(Manifest, Vec<u8>)>, ListsTurn), ServiceError> {
         let mut lists = Vec::new();
@@ -435,7 +460,9 @@ impl AuditService {
             }
         }
         let mut commitments: Vec<Hash> = sides.values().map(|(_, newest)| *newest).collect();
-        if matches!(request.reader, Reader::Legal | Reader::Auditor | Reader::Contractor) {
+        if matches!(request.reader, Reader::Legal | Reader::Auditor | Reader::Contractor)
+            && format.supports(Feature::EarlierVersions)
+        {
             for (all, newest) in sides.values() {
                 commitments.extend(all.iter().filter(|it| *it != newest));
             }

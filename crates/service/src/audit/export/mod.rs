@@ -12,6 +12,7 @@ mod stream;
 use attestry_export::Dossier;
 use attestry_proof::{
     cose::{ContentType, Header, Subject, UnsignedStatement, statement::Algorithm},
+    format::FormatVersion,
     hash::Hash,
     pack::Reader,
     payload::{
@@ -60,6 +61,9 @@ impl PackRequest {
 /// What a pack is made of. Its lists of files count against the budget for them until this is dropped.
 pub struct PackContent {
     dossier: Dossier,
+    /// Typed records about the submission: path and transparent statement.
+    records: Vec<(String, Vec<u8>)>,
+    is_production: bool,
     turn: ListsTurn,
 }
 
@@ -83,6 +87,18 @@ impl AuditService {
         request: PackRequest,
         stated: &Stated,
     ) -> Result<PackContent, ServiceError> {
+        self.audit_pack_in(None, caller, submission, request, stated).await
+    }
+
+    /// As [`Self::audit_pack`], in a format version that the caller names. The default is the log's.
+    pub(super) async fn audit_pack_in(
+        &self,
+        format: Option<FormatVersion>,
+        caller: &KeyRecord,
+        submission: Uuid,
+        request: PackRequest,
+        stated: &Stated,
+    ) -> Result<PackContent, ServiceError> {
         self.kernel.submission_for(caller, Action::ExportContent, submission).await?;
         // The position first: that somebody exported is no part of what they export.
         let snapshot = self.kernel.position(request.at).await?;
@@ -90,7 +106,7 @@ impl AuditService {
         let stated =
             Stated { note: Some(request.note("pack", stated.note.as_ref())?), ..stated.clone() };
         self.kernel.open_sealed(caller, Action::ExportContent, submission, opened, &stated).await?;
-        let mut gathering = self.begin_gathering(request, snapshot).await?;
+        let mut gathering = self.begin_gathering(request, format, snapshot).await?;
         let mut gathered = self.gather(submission, &mut gathering).await?;
         gathered.dossier.check().map_err(|fault| ServiceError::PackIncomplete { fault })?;
         Ok(gathered)

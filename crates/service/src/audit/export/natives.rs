@@ -24,7 +24,6 @@ use md5::{Digest as _, Md5};
 use tokio::runtime::Handle;
 use uuid::Uuid;
 
-use super::PackRequest;
 use crate::{
     audit::AuditService,
     intake::texts::{FILE_BYTES_MAX, TEXT_BYTES_MAX},
@@ -55,13 +54,6 @@ pub(super) struct Natives<'a> {
     /// For each file that was read, whether it has text.
     texts: BTreeMap<Hash, bool>,
     recent: Recent,
-}
-
-impl PackRequest {
-    /// Whether the pack is for a review platform: files for a reader from whom nothing is withheld.
-    pub(super) const fn is_production(&self) -> bool {
-        self.natives && self.reader.is_shown_all()
-    }
 }
 
 impl<'a> Natives<'a> {

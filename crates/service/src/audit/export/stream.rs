@@ -24,27 +24,27 @@ impl AuditService {
     /// nobody takes a part for the whole.
     pub(in crate::audit) fn send_pack(
         self: Arc<Self>,
-        PackContent { dossier, turn }: PackContent,
+        content: PackContent,
     ) -> impl Stream<Item = io::Result<Bytes>> + Send + 'static {
         let runtime = Handle::current();
         pieces::send(self.kernel.streams.clone(), move |sink| {
-            let _turn = turn;
-            self.write_pack(dossier, sink, &runtime)
+            self.write_pack(content, sink, &runtime)
         })
     }
 
     fn write_pack(
         &self,
-        mut dossier: Dossier,
+        PackContent { mut dossier, records, is_production, turn: _turn }: PackContent,
         sink: impl Write,
         runtime: &Handle,
     ) -> io::Result<()> {
         let mut pack = PackWriter::new(sink);
         let people = runtime.block_on(self.people_of(&dossier)).map_err(io::Error::other)?;
-        for (path, bytes) in dossier.files_naming(&people).map_err(io::Error::other)? {
+        let mut files = dossier.files_naming(&people).map_err(io::Error::other)?;
+        files.extend(records);
+        for (path, bytes) in files {
             pack.add(&path, &bytes)?;
         }
-        let is_production = dossier.index.natives && dossier.index.reader.is_shown_all();
         let (mut natives, mut md5) = (Natives::new(self, runtime, is_production)?, BTreeMap::new());
         for native in dossier.natives() {
             md5.insert(native.sha256, natives.write(dossier.index.subject.0, &native, &mut pack)?);

@@ -1,7 +1,7 @@
 //! Tables that were derived from entries: keys, policy versions, submissions, invitations; and
 //! payloads sent ahead. Those about people are in [`super::people`].
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use attestry_log::fsck::Extent;
 use attestry_proof::{
@@ -23,6 +23,7 @@ use super::{
     facts::{Facts, KnownKey},
     standing::Standing,
 };
+use crate::kernel::records;
 
 /// A statement as it was read.
 pub(super) struct Said {
@@ -163,6 +164,9 @@ impl Check<'_> {
     }
 
     async fn submissions(&mut self, facts: &Facts) -> Result<(), StoreError> {
+        // The subjects of typed records have no row, and there may be any number of them.
+        let mut lost = BTreeSet::from_iter(self.subject.ledger.submissions_lost(u32::MAX).await?);
+        lost.remove(records::subject_of(None).as_bytes().as_slice());
         let mut after: Option<Vec<u8>> = None;
         loop {
             let page = self.subject.ledger.submissions(after.as_deref(), ROWS_PER_PAGE).await?;
@@ -171,9 +175,12 @@ impl Check<'_> {
             for row in page {
                 self.submission(&row, facts).await?;
                 self.checked.submissions += 1;
+                if let Ok(id) = Uuid::from_slice(&row.id) {
+                    lost.remove(records::subject_of(Some(id)).as_bytes().as_slice());
+                }
             }
         }
-        for lost in self.subject.ledger.submissions_lost(ROWS_PER_PAGE).await? {
+        for lost in lost {
             let problem = "is missing, but there are entries about it";
             self.findings.report(Place::bytes("submissions", &lost), problem);
         }
@@ -209,10 +216,16 @@ impl Check<'_> {
     /// What the statements about a submission come to; `None` if some of them cannot be read.
     async fn standing(&mut self, submission: Uuid) -> Result<Option<Standing>, StoreError> {
         let mut standing = Standing::default();
+        let mut recorded = self.recorded.remove(&submission).unwrap_or_default();
         let read = self.said_about(submission, |said| {
+            while let Some((_, payload)) = recorded.pop_front_if(|(index, _)| *index < said.index) {
+                standing.take_decision(&payload);
+            }
             standing.take(said.index, said.issuer, &said.payload);
         });
-        Ok(read.await?.then_some(standing))
+        let is_whole = read.await?;
+        recorded.iter().for_each(|(_, payload)| standing.take_decision(payload));
+        Ok(is_whole.then_some(standing))
     }
 
     /// Reads what was said about something, in order; `false` if some of it cannot be read.

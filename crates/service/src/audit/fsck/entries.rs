@@ -12,6 +12,7 @@ use attestry_proof::{
     hash::{Hash, leaf_hash},
     key::{PublicKey, Thumbprint},
     payload::Payload,
+    record::TypedRecord,
 };
 use attestry_store::{
     audit::{Place, RawEntry, RawPayload},
@@ -21,7 +22,10 @@ use attestry_vault::{KeysError, SubmissionKey, open_payload};
 use uuid::Uuid;
 
 use super::{Check, Progress, entitled::Unentitled, facts::Facts};
-use crate::kernel::sealing::{sealed_under, sealing_id};
+use crate::kernel::{
+    records,
+    sealing::{sealed_under, sealing_id},
+};
 
 /// Rows at one position.
 struct Row {
@@ -51,6 +55,7 @@ struct Judged {
     key: Option<PublicKey>,
     sealed: Option<(RawPayload, Sealing)>,
     payload: Option<Payload>,
+    record: Option<TypedRecord>,
     verified: bool,
     problems: Vec<(Place, String)>,
 }
@@ -211,15 +216,19 @@ impl Check<'_> {
                 key,
                 sealed,
                 payload: None,
+                record: None,
                 verified: false,
                 problems: vec![],
             });
         }
         for judged in in_parallel(judging, open_and_verify).await {
             self.checked.signatures += u64::from(judged.verified);
-            self.checked.payloads += u64::from(judged.payload.is_some());
+            self.checked.payloads += u64::from(judged.payload.is_some() || judged.record.is_some());
             for (place, problem) in judged.problems {
                 self.findings.report(place, problem);
+            }
+            if let Some(record) = &judged.record {
+                self.take_record(judged.index, judged.statement.header().issuer, record, facts);
             }
             if let Some(payload) = &judged.payload {
                 let place = Place::row("entries", judged.index);
@@ -232,6 +241,16 @@ impl Check<'_> {
                 let compared = self.compare_with_manifests(&judged.statement, payload).await;
                 self.settle("submissions", compared);
             }
+        }
+    }
+
+    fn take_record(&mut self, index: u64, issuer: Thumbprint, record: &TypedRecord, facts: &Facts) {
+        if facts.keys.contains_key(&issuer) {
+            let problem =
+                format!("only the service may sign a typed record, but the key {issuer} did");
+            self.findings.report(Place::row("entries", index), problem);
+        } else if let Some((submission, payload)) = record.submission().zip(record.statement()) {
+            self.recorded.entry(submission).or_default().push_back((number(index), payload));
         }
     }
 
@@ -495,10 +514,25 @@ fn open_and_verify(mut judged: Judged) -> Judged {
     if let Some((row, sealing)) = judged.sealed.take() {
         match open(&judged.statement, &sealing, &row.body) {
             Ok(payload) => judged.payload = Some(payload),
-            Err(problem) => judged.problems.push((Place::row("payloads", judged.index), problem)),
+            Err(problem) => match open_record(&judged.statement, &sealing, &row.body) {
+                Some(record) => judged.record = Some(record),
+                None => judged.problems.push((Place::row("payloads", judged.index), problem)),
+            },
         }
     }
     judged
+}
+
+/// A typed record, if it opens and is what its entry commits to.
+fn open_record(
+    statement: &SignedStatement,
+    Sealing { under, key }: &Sealing,
+    body: &[u8],
+) -> Option<TypedRecord> {
+    let bytes = open_payload(key, *under, &statement.payload_digest(), body).ok()?;
+    let record = TypedRecord::read(&bytes, statement.header())?;
+    let is_in_place = *under == records::subject_of(record.submission());
+    (is_in_place && Hash::of(&bytes) == statement.payload_digest()).then_some(record)
 }
 
 /// A sealed payload, if it opens and is what its entry commits to.

@@ -67,17 +67,23 @@ impl Standing {
                 }
             },
             Payload::Scan(_) => self.scan_index = Some(index),
-            Payload::Clearance(said) if !self.withdrawn => {
-                let said = said.body();
-                let one = PurposeSet::default().with(said.purpose);
-                let others = self.cleared.without(one);
-                self.cleared = if said.granted { others.union(one) } else { others };
-            }
+            Payload::Clearance(_) => self.take_decision(payload),
             Payload::Status(said) => {
                 let Status { status, purposes, .. } = said.body();
                 self.published = Some((*status, purposes.iter().copied().collect()));
             }
             _ => {}
+        }
+    }
+
+    /// Takes the next clearance decision, which may come from a typed record.
+    pub fn take_decision(&mut self, payload: &Payload) {
+        if let Payload::Clearance(decision) = payload
+            && !self.withdrawn
+        {
+            let one = PurposeSet::default().with(decision.body().purpose);
+            let others = self.cleared.without(one);
+            self.cleared = if decision.body().granted { others.union(one) } else { others };
         }
     }
 

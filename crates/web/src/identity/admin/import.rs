@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{App, AppState, routes::identity::keys::parse_roles, session};
+use attestry_proof::format::Feature;
 use attestry_service::{
     identity::{
         invitee::{INVITEES_MAX, Invitee, RowProblem},
@@ -39,7 +40,7 @@ use crate::{
 pub(super) const FORM_BYTES_MAX: usize = ROSTER_BYTES_MAX + (64 << 10);
 /// Rows with errors that the preview lists.
 const ERRORS_SHOWN: usize = 500;
-/// Other rows that it lists.
+/// Other rows that it lists, unless there are more new staff.
 const ROWS_SHOWN: usize = 20;
 
 /// One file is parsed at a time, which bounds the memory.
@@ -66,7 +67,8 @@ struct PreviewPage<'a> {
     role: &'a str,
     /// How many of the new people get which roles.
     by_role: BTreeMap<String, usize>,
-    is_column_ignored: bool,
+    /// The ID of the message that says why the Role column was ignored.
+    ignored_column: Option<&'static str>,
     sheet: String,
     columns: String,
     /// Message IDs with their counts.
@@ -201,9 +203,14 @@ fn refusal(error: &RosterError) -> Problem {
     }
 }
 
-async fn read(app: &AppState, bytes: Vec<u8>, typed: &Typed) -> Result<Roster, Problem> {
-    let (sheet, reads_roles) =
-        (typed.filled("sheet").map(str::to_owned), !typed.is("column", "ignored"));
+async fn read(
+    app: &AppState,
+    bytes: Vec<u8>,
+    typed: &Typed,
+    may_read_roles: bool,
+) -> Result<Roster, Problem> {
+    let sheet = typed.filled("sheet").map(str::to_owned);
+    let reads_roles = may_read_roles && !typed.is("column", "ignored");
     let (policies, turn) = (app.service.policies(), READING.acquire().await);
     let read = tokio::task::spawn_blocking(move || {
         let _turn = turn;
@@ -223,7 +230,8 @@ async fn preview_of<'a>(
 ) -> Result<PreviewPage<'a>, Problem> {
     let (program, role) = (program_of(app, key, typed), role_of(typed));
     let roles = parse_roles([role].into_iter())?;
-    let roster = read(app, file?, typed).await?;
+    let may_read_roles = app.service.format_version().await?.supports(Feature::RoleColumn);
+    let roster = read(app, file?, typed, may_read_roles).await?;
     let usable: Vec<Invitee> =
         roster.rows.iter().filter(|it| it.problem.is_none()).map(|it| it.invitee.clone()).collect();
     let outcomes = app.service.invite_all(key, program, &roles, &usable, Mode::Preview).await?;
@@ -259,19 +267,27 @@ async fn preview_of<'a>(
     // Those who will be invited matter most, and staff among them.
     let contractor = f.say("member-contractor");
     rows.sort_by_key(|line| (line.status != "import-new", line.roles == contractor));
+    // Sending the list confirms each staff role, so none is left out of the preview.
+    let staff =
+        rows.iter().take_while(|line| line.status == "import-new" && line.roles != contractor);
+    let shown = staff.count().max(ROWS_SHOWN);
     Ok(PreviewPage {
         f,
         program,
         role,
         by_role,
-        is_column_ignored: roster.role_column == RoleColumn::Ignored,
+        ignored_column: (roster.role_column == RoleColumn::Ignored).then_some(if may_read_roles {
+            "import-roles-ignored"
+        } else {
+            "import-roles-need-format"
+        }),
         sheet: roster.sheet,
         columns: roster.columns.join(", "),
         totals,
         more_errors: errors.len().saturating_sub(ERRORS_SHOWN),
         errors: errors.into_iter().take(ERRORS_SHOWN).collect(),
-        more_rows: rows.len().saturating_sub(ROWS_SHOWN),
-        rows: rows.into_iter().take(ROWS_SHOWN).collect(),
+        more_rows: rows.len().saturating_sub(shown),
+        rows: rows.into_iter().take(shown).collect(),
         new,
         has_updates,
         people: serde_json::to_string(&listed).unwrap_or_default(),

@@ -105,6 +105,8 @@ pub(super) async fn draft(
         Ok(Err(fault)) => return Ok(fault.refuse(&f)),
         Err(error) => return Err(Problem::invalid_payload(error)),
     };
+    let format = app.service.format_version().await?;
+    let payloads = Vec::from_iter(payloads.into_iter().map(|payload| format.fit(payload)));
     if let Some((path, sha256)) = first_banned(&app, submission, lists).await? {
         return Ok(refuse_banned(&f, &path, sha256));
     }

@@ -462,4 +462,5 @@ forget-two = Wegen des Vier-Augen-Prinzips wird erst gelöscht, wenn zwei Verant
 import-default-role = Rolle für Zeilen ohne eigene Rolle
 import-ignore-roles = Allen diese Rolle geben und die Spalte „Rolle“ ignorieren
 import-roles-ignored = Die Spalte „Rolle“ wurde ignoriert, weil Sie das gewählt haben oder zu wenige ihrer Zellen eine Rolle nennen.
+import-roles-need-format = Die Spalte „Rolle“ wurde ignoriert, weil sie Formatversion 3 voraussetzt. Der Betreiber kann die Version des Logs mit „attestry format --raise 3“ anheben.
 import-bad-role = Geben Sie jeder Person eine Zeile mit Rollen aus: Auftragnehmer, Prüfer, Rechtsbeauftragter, Datennutzer, Administrator, Auditor.

@@ -462,4 +462,5 @@ forget-two = This program is under dual control, so nothing is erased until two 
 import-default-role = Role for rows that name none
 import-ignore-roles = Give everyone this role, and ignore the file’s Role column
 import-roles-ignored = The file’s Role column was ignored, because you chose that or because too few of its cells name a role.
+import-roles-need-format = The file’s Role column was ignored, because it needs format version 3. The operator can raise the log’s version with “attestry format --raise 3”.
 import-bad-role = Give each person one row, with roles from: Contractor, Reviewer, Legal officer, Dataset consumer, Administrator, Auditor.

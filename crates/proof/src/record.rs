@@ -1,0 +1,112 @@
+//! Typed records: encrypted entries of the service that the tools of every format version pass over.
+//!
+//! A record has a subject of its own, and names its submission inside. It is therefore in no chain of custody that an
+//! earlier verifier checks for completeness.
+
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use crate::{
+    cose::{Header, Subject},
+    format::FormatVersion,
+    payload::{
+        Payload,
+        fields::{Salt, SubmissionId},
+        summary::Lines,
+    },
+};
+
+/// The directory of an audit pack that holds the records about its submission.
+pub const PACK_DIRECTORY: &str = "records/";
+
+const SCHEMA: u32 = 1;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+enum Type {
+    #[serde(rename = "record")]
+    Record,
+}
+
+/// The payload of a record.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TypedRecord {
+    schema: u32,
+    #[serde(rename = "type")]
+    kind: Type,
+    salt: Salt,
+    subject: SubmissionId,
+    /// `None` in a record about the log itself.
+    submission: Option<SubmissionId>,
+    body: Content,
+    /// Members that a reader must know. This release knows none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    critical: Vec<String>,
+}
+
+/// What a record says.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Content {
+    /// The operator raised the log's format version.
+    FormatRaised { from: FormatVersion, to: FormatVersion },
+    /// A payload of the service that the log's format version does not define.
+    Statement { payload: String },
+}
+
+impl Content {
+    pub fn statement(payload: &Payload) -> Self {
+        Self::Statement { payload: String::from_utf8_lossy(&payload.to_bytes()).into_owned() }
+    }
+}
+
+impl TypedRecord {
+    pub fn new(salt: Salt, subject: Uuid, submission: Option<Uuid>, body: Content) -> Self {
+        let (subject, submission) = (SubmissionId(subject), submission.map(SubmissionId));
+        Self {
+            schema: SCHEMA,
+            kind: Type::Record,
+            salt,
+            subject,
+            submission,
+            body,
+            critical: Vec::new(),
+        }
+    }
+
+    /// `None` unless the bytes are a record that this release understands, and that fits its statement's header.
+    pub fn read(bytes: &[u8], header: &Header) -> Option<Self> {
+        let record: Self = serde_json::from_slice(bytes).ok()?;
+        let fits = header.content_type.is_sealed()
+            && header.subject == Subject::Submission(record.subject.0);
+        (fits && record.schema == SCHEMA && record.critical.is_empty()).then_some(record)
+    }
+
+    pub fn to_bytes(&self) -> Vec<u8> {
+        // It holds only text and numbers, which are always JSON.
+        serde_json::to_vec(self).unwrap_or_default()
+    }
+
+    pub fn submission(&self) -> Option<Uuid> {
+        self.submission.map(|id| id.0)
+    }
+
+    /// The payload that it holds in place of a statement.
+    pub fn statement(&self) -> Option<Payload> {
+        let Content::Statement { payload } = &self.body else { return None };
+        [true, false].into_iter().find_map(|sealed| Payload::read(payload.as_bytes(), sealed).ok())
+    }
+
+    pub fn summary(&self) -> Lines {
+        match &self.body {
+            Content::FormatRaised { from, to } => {
+                vec![("Record", format!("the format version was raised from {from} to {to}"))]
+            }
+            Content::Statement { .. } => {
+                let mut lines =
+                    vec![("Record", "a statement of a later format version".to_owned())];
+                lines.extend(self.statement().iter().flat_map(Payload::summary));
+                lines
+            }
+        }
+    }
+}

@@ -1,0 +1,357 @@
+//! Format versions: what a log writes below the latest, raising it, and reading what a later release wrote.
+
+use std::{fs, path::Path, process::Command};
+
+use attestry::{
+    app::Application,
+    config::{Identity, Storage},
+};
+use attestry_proof::{
+    cose::{ContentType, Header, Subject, UnsignedStatement, statement::Algorithm},
+    hash::{Hash, leaf_hash},
+    payload::JSON_SCHEMA,
+    size::LeafIndex,
+};
+use attestry_service::Service;
+use attestry_store::ledger::{Candidate, StoredPayload};
+use serde_json::{Value, json};
+use sqlx::{Connection as _, SqliteConnection};
+use uuid::Uuid;
+
+use crate::cli::{
+    export::{export, files},
+    releases::{Released, python},
+    review::{accept, reviewed_program_with},
+    scene::{Scene, answers},
+    support::{DONE, REFUSED, Run, USAGE, attestry, text},
+    takedown::until,
+};
+
+const COMPAT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/compat");
+const RAISE: &str = "attestry format --raise 3";
+
+fn frozen(version: u32) -> Value {
+    serde_json::from_slice(&fs::read(format!("{COMPAT}/schemas/payloads-{version}.json")).unwrap())
+        .unwrap()
+}
+
+/// Runs `work` on a stopped service's data.
+fn opened<T>(data: &Path, work: impl AsyncFnOnce(&Service) -> T) -> T {
+    let entries = attestry_http::EntriesAccess::Members;
+    let identity =
+        Identity { origin: None, entries, policies: None, scan: false, office_program: None };
+    tokio::runtime::Runtime::new().unwrap().block_on(async {
+        let application =
+            Application::open(&Storage::new(data.to_owned(), None), identity).await.unwrap();
+        let result = work(application.service()).await;
+        application.close().await;
+        result
+    })
+}
+
+/// Every payload of the log.
+fn payloads(data: &Path) -> Vec<Value> {
+    opened(data, async |service| {
+        let mut payloads = Vec::new();
+        for entry in service.ledger().entries(LeafIndex(0), 1000).await.unwrap() {
+            let subject = Uuid::from_slice(&entry.subject).unwrap_or_default();
+            let (bytes, _) = service.payload_of(subject, entry.index).await.unwrap().unwrap();
+            payloads.push(serde_json::from_slice(&bytes).unwrap());
+        }
+        payloads
+    })
+}
+
+/// The types of the payloads that the frozen schema of a version rejects. Its tools pass over typed records.
+fn rejected(payloads: &[Value], version: u32) -> Vec<&str> {
+    let payloads = Vec::from_iter(payloads.iter().filter(|it| it["type"] != "record"));
+    let types = payloads
+        .iter()
+        .map(|it| json!({ "$ref": format!("#/$defs/{}", it["type"].as_str().unwrap()) }));
+    let schema = json!({ "$defs": frozen(version)["$defs"], "prefixItems": Vec::from_iter(types) });
+    let directory = tempfile::tempdir().unwrap();
+    let [schema_file, payload_file] =
+        ["schema", "payloads"].map(|name| directory.path().join(name));
+    fs::write(&schema_file, schema.to_string()).unwrap();
+    fs::write(&payload_file, json!(payloads).to_string()).unwrap();
+    let report = python("schema.py", &[&schema_file, &payload_file]);
+    let position = |line: &str| line[2..line.find(']').unwrap()].parse::<usize>().unwrap();
+    report.lines().map(|line| payloads[position(line)]["type"].as_str().unwrap()).collect()
+}
+
+fn on_host(data: &Path, command: &[&str]) -> Run {
+    attestry(&[&["--json"], command, &["--data", text(data)]].concat())
+}
+
+#[track_caller]
+fn fails_with(run: &Run, words: &str) {
+    assert!(run.code != DONE && run.json()["error"].as_str().unwrap().contains(words), "{run:?}");
+}
+
+fn await_state(scene: &Scene, id: &str, state: &str) {
+    until(state, || (scene.run("cara", &["status", id]).json()["state"] == state).then_some(()));
+}
+
+fn rotate(scene: &Scene, member: &str) {
+    let next = scene.key(&format!("{member}-2"));
+    attestry(&["key", "new", "--out", &next]).exits(DONE);
+    scene.run(member, &["key", "rotate", "--to", &next]).exits(DONE);
+}
+
+fn load_file_columns(pack: &str) -> usize {
+    String::from_utf8_lossy(&files(pack)["loadfile.dat"])
+        .lines()
+        .next()
+        .unwrap()
+        .split('\u{14}')
+        .count()
+}
+
+#[test]
+fn the_payload_types_are_those_of_the_latest_frozen_schema() {
+    fn without_prose(schema: &mut Value) {
+        match schema {
+            Value::Object(members) => {
+                members.retain(|name, value| name != "description" || !value.is_string());
+                members.values_mut().for_each(without_prose);
+            }
+            Value::Array(elements) => elements.iter_mut().for_each(without_prose),
+            _ => {}
+        }
+    }
+    let (mut current, mut released) = (serde_json::from_str(JSON_SCHEMA).unwrap(), frozen(3));
+    without_prose(&mut current);
+    without_prose(&mut released);
+    assert!(
+        current == released,
+        "the tools of format version 3 reject a changed payload; use a typed record"
+    );
+}
+
+#[test]
+fn a_log_writes_only_what_its_version_defines_until_the_operator_raises_it() {
+    let scene = reviewed_program_with(&["--format-version", "2"]);
+    assert_eq!(scene.get_json("/api/v1/log")["format_version"], 2);
+    for (role, name) in [("admin", "eve"), ("legal", "lena"), ("consumer", "lab")] {
+        scene.join("pilot", role, name);
+    }
+    rotate(&scene, "me");
+    let token = scene.at("token");
+    scene.run("eve", &["service-account", "create", "acme", "--token-file", &token]).exits(DONE);
+    let id = scene.submission_of("cara");
+    fs::write(scene.path("work/large.bin"), vec![8; 200_000]).unwrap();
+    scene.amend("cara", &id, "amended").exits(DONE);
+    accept(&scene, "rosa", &id);
+    await_state(&scene, &id, "cleared");
+    scene
+        .run("eve", &["release", "create", "pilot", "--purpose", "evaluation", "--version", "1"])
+        .exits(DONE);
+    scene.run("lab", &["release", "export", "pilot", "1", &scene.at("release")]).exits(DONE);
+
+    let plain = export(&scene, &id, "plain.zip", &["--natives"]);
+    let asked = export(&scene, &id, "asked.zip", &["--natives", "--format-version", "3"]);
+    let has_earlier_version = |pack: &str| files(pack).contains_key("openings/deliverable-v1.json");
+    assert_eq!((load_file_columns(&plain), has_earlier_version(&plain)), (13, false));
+    assert_eq!((load_file_columns(&asked), has_earlier_version(&asked)), (23, true));
+    let combined = scene.at("combined.zip");
+    scene.run("lena", &["export", "--release", "1", "--natives", "--out", &combined]).exits(DONE);
+    assert_eq!(load_file_columns(&combined), 13);
+
+    // The flag still blocks, by a decision that is in a typed record.
+    fs::write(
+        scene.path("said.toml"),
+        answers().replace("on_the_job = \"yes\"", "on_the_job = \"no\""),
+    )
+    .unwrap();
+    scene.amend("cara", &id, "flagged").exits(DONE);
+    accept(&scene, "rosa", &id);
+    scene.run("rosa", &["clear", &id]).exits(REFUSED);
+    let pack = files(&export(&scene, &id, "flagged.zip", &[]));
+    let (_, record) = pack.iter().find(|(path, _)| path.starts_with("records/")).unwrap();
+    fs::write(scene.path("record.cose"), record).unwrap();
+    attestry(&["verify", &scene.at("record.cose"), "--trust", &scene.trust()]).exits(DONE);
+    let own = files(&export(&scene, &id, "own.zip", &["--for", "contractor"]));
+    assert!(!own.keys().any(|path| path.starts_with("records/")));
+
+    let waive = ["waive", &id, "--flag", "not-on-the-job=It was commissioned.", "--yes"];
+    let hold =
+        ["hold", "place", "--program", "pilot", "--found-by", "zeppelin", "--matter", "A v. B"];
+    let hold = [&hold[..], &["--authority", "A letter.", "--preserve-only", "--yes"]].concat();
+    let entries = scene.entries();
+    fails_with(&scene.run("eve", &["program", "dual-control", "--yes"]), RAISE);
+    assert_eq!(scene.entries(), entries);
+    fails_with(&scene.run("lena", &waive), RAISE);
+    fails_with(&scene.run("lena", &hold), RAISE);
+    fs::write(scene.path("list.csv"), "Name,Email,Role\nAda,ada@example.org,Admin\n").unwrap();
+    let list = scene.at("list.csv");
+    let invite = ["invite", "--from", &list, "--dry-run"];
+    assert_eq!(
+        scene.run("eve", &invite).exits(DONE).says(RAISE).json()["rows"][0]["roles"],
+        json!(["contractor"])
+    );
+    fails_with(
+        &on_host(&scene.path("log"), &["format", "--raise", "3", "--yes"]),
+        "stop the service",
+    );
+
+    let scene = scene.restarted_after(|data| {
+        let written = payloads(data);
+        assert_eq!(rejected(&written, 2), [""; 0]);
+        assert!(written.iter().filter(|it| it["type"] == "record").count() >= 2);
+        on_host(data, &["fsck"]).exits(DONE);
+        fails_with(&on_host(data, &["recover-admin", "--yes"]), RAISE);
+        fails_with(
+            &on_host(data, &["restore", "--new-keys", "--successor", "next.test", "--yes"]),
+            RAISE,
+        );
+        let client = concat!("attestry ", env!("CARGO_PKG_VERSION"));
+        fails_with(&on_host(data, &["format", "--raise", "3"]), client);
+        assert_eq!(on_host(data, &["format"]).exits(DONE).json()["format_version"], 2);
+        let raised = on_host(data, &["format", "--raise", "3", "--yes"]).exits(DONE).json();
+        let entry = usize::try_from(raised["entry"].as_u64().unwrap()).unwrap();
+        assert_eq!(
+            payloads(data)[entry]["body"],
+            json!({ "format-raised": { "from": 2, "to": 3 } })
+        );
+        fails_with(&on_host(data, &["format", "--raise", "2", "--yes"]), "cannot be lowered");
+    });
+    assert_eq!(scene.get_json("/api/v1/log")["format_version"], 3);
+    assert_eq!(scene.run("eve", &invite).exits(DONE).json()["rows"][0]["roles"], json!(["admin"]));
+    scene.run("lena", &waive).exits(DONE);
+    await_state(&scene, &id, "cleared");
+    scene.run("lena", &hold).exits(DONE);
+    scene.join("pilot", "auditor", "aldo");
+    rotate(&scene, "aldo");
+    scene.run("lab", &["monitor", "--once", "--state", &scene.at("monitor.state")]).exits(DONE);
+    let (directory, _) = scene.killed();
+    let data = directory.path().join("log");
+    let written = payloads(&data);
+    assert_eq!(rejected(&written, 3), [""; 0]);
+    assert_eq!(rejected(&written, 2), ["key-enrolled", "key-rotated"]);
+    on_host(&data, &["fsck"]).exits(DONE);
+}
+
+#[test]
+fn an_upgrade_keeps_the_version_of_the_release_that_last_served_the_log() {
+    for (release, version) in [("3f05c2b", 2), ("0cb4d98", 2), ("3922034", 3)] {
+        let directory = tempfile::tempdir().unwrap();
+        let archive = format!("{COMPAT}/{release}/data.tar.gz");
+        let mut unpack = Command::new("tar");
+        assert!(
+            unpack
+                .args(["--no-same-owner", "-xzf", &archive])
+                .current_dir(&directory)
+                .status()
+                .unwrap()
+                .success()
+        );
+        let guard = directory.path().join("guard");
+        // The second run finds the schema already upgraded.
+        for _ in 0..2 {
+            let shown =
+                on_host(&directory.path().join("data"), &["format", "--guard", text(&guard)]);
+            assert_eq!(shown.exits(DONE).json()["format_version"], version, "{release}");
+        }
+    }
+}
+
+#[test]
+fn data_of_a_later_release_is_refused_and_left_unchanged() {
+    const LATER_STEP: &str = "INSERT INTO _sqlx_migrations SELECT 9999, description, installed_on, success, checksum, 0 FROM _sqlx_migrations LIMIT 1";
+    for change in ["UPDATE log_format SET version = 4", LATER_STEP] {
+        let (directory, _) = Scene::new().killed();
+        let data = directory.path().join("log");
+        let ledger = data.join("ledger.db");
+        tokio::runtime::Runtime::new().unwrap().block_on(async {
+            let mut connection = SqliteConnection::connect(text(&ledger)).await.unwrap();
+            sqlx::query(change).execute(&mut connection).await.unwrap();
+            connection.close().await.unwrap();
+        });
+        let before = fs::read(&ledger).unwrap();
+        fails_with(
+            &on_host(&data, &["serve", "--listen", "127.0.0.1:0"]),
+            "a newer version of Attestry",
+        );
+        assert!(fs::read(&ledger).unwrap() == before, "{change}");
+    }
+}
+
+/// A withdrawn status with more members, as a later release might write it.
+fn later_status(service: &Service, id: &str, more: &Value) -> Candidate {
+    let body = json!({ "subject": id, "status": "withdrawn", "purposes": [], "effective_at": "2026-03-01T00:00:00Z" });
+    let mut payload = json!({ "schema": 1, "type": "status", "body": body });
+    payload.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+    let (bytes, log) = (payload.to_string().into_bytes(), service.log());
+    let (signer, subject) = (&log.signers().service, Subject::Submission(id.parse().unwrap()));
+    let (issuer, issued_at, content_type) =
+        (signer.public_key().thumbprint(), service.now(), ContentType::Status);
+    let audience = log.origin().to_owned();
+    let header =
+        Header { algorithm: Algorithm::EdDsa, issuer, subject, audience, issued_at, content_type };
+    let unsigned = UnsignedStatement::new(header, Hash::of(&bytes)).unwrap();
+    let signature = signer.sign(&unsigned.to_be_signed()).unwrap();
+    let statement = unsigned.attach(signature);
+    Candidate {
+        entry: statement.entry_bytes(),
+        leaf_hash: statement.leaf_hash(),
+        issued_at,
+        subject,
+        issuer,
+        content_type: content_type.as_str(),
+        payload_digest: Hash::of(&bytes),
+        payload: StoredPayload::Public(bytes),
+        preconditions: Vec::new(),
+        effects: Vec::new(),
+    }
+}
+
+fn with_later_content_type(mut candidate: Candidate) -> Candidate {
+    let at = candidate.entry.windows(11).position(|it| it == b"status+json").unwrap();
+    candidate.entry[at..at + 6].copy_from_slice(b"future");
+    let content_type = "application/vnd.attestry.future+json";
+    Candidate { leaf_hash: leaf_hash(&candidate.entry), content_type, ..candidate }
+}
+
+#[test]
+fn recalls_are_carried_out_beside_an_entry_that_needs_a_later_release() {
+    let Released { scene, ids: [unclear, recalled] } = Released::taken_along();
+    let scene = scene.restarted_after(|data| {
+        opened(data, async |service| {
+            let other = later_status(service, &Uuid::from_u128(7).to_string(), &json!({}));
+            for candidate in [
+                later_status(
+                    service,
+                    &unclear,
+                    &json!({ "unless": "held", "critical": ["unless"] }),
+                ),
+                with_later_content_type(other),
+                later_status(service, &recalled, &json!({ "remark": "optional" })),
+            ] {
+                service.log().append(candidate).await.unwrap();
+            }
+        });
+    });
+    let (state, release) = (scene.at("log.state"), scene.at("release"));
+    let synced = scene
+        .run("lab", &["sync", "--state", &state])
+        .exits(REFUSED)
+        .says("update Attestry")
+        .json();
+    assert_eq!(
+        (&synced["recalled"], &synced["suspended"]),
+        (&json!([recalled]), &json!([unclear]))
+    );
+    let verified =
+        attestry(&["verify", &release, "--trust", &scene.at("trust.policy"), "--status", &state]);
+    verified.exits(USAGE).says("update Attestry");
+    fails_with(&scene.run("lab", &["purge", &release, "--state", &state]), "update Attestry");
+    let is_kept = |id: &str| scene.path("release/submissions").join(id).exists();
+    assert!(is_kept(&unclear) && !is_kept(&recalled) && !scene.path("release.purge").exists());
+    let monitored = scene
+        .run("lab", &["monitor", "--once", "--state", &scene.at("monitor.state")])
+        .exits(REFUSED)
+        .json();
+    let problems =
+        monitored["findings"].as_array().unwrap().iter().filter(|it| it["severity"] == "problem");
+    assert_eq!(Vec::from_iter(problems.map(|it| &it["kind"])), ["unknown-format"; 2]);
+}
