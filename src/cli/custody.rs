@@ -3,10 +3,10 @@
 use std::{path::PathBuf, process::ExitCode};
 
 use attestry_api::{
-    intake::submissions::{CustodyInfo, SubmissionInfo},
+    intake::submissions::{CustodyInfo, RecordInfo, SubmissionInfo},
     transparency::timestamps::TimeStampInfo,
 };
-use attestry_client::write;
+use attestry_client::{Client, write};
 use attestry_export::{
     TimeBound,
     page::custody_page,
@@ -57,19 +57,29 @@ pub struct Arguments {
 /// The submission, unless the chain is of something else; the state of a draft's originals; and the events.
 type Chain = (Option<SubmissionInfo>, Option<originals::State>, Vec<CustodyInfo>);
 
-async fn fetch(arguments: &Arguments) -> Result<Chain, Failure> {
-    let (id, client) = (arguments.subject, arguments.caller.connect().await?);
+async fn fetch(arguments: &Arguments) -> Result<(Chain, Vec<RecordInfo>), Failure> {
+    let client = arguments.caller.connect().await?;
     let client = match &arguments.purpose {
         Some(purpose) => client.for_purpose(purpose),
         None => client,
     };
+    let chain = fetch_chain(&client, arguments).await?;
+    let records = match chain.0 {
+        Some(_) => client.typed_records(arguments.subject).await?,
+        None => Vec::new(),
+    };
+    Ok((chain, records))
+}
+
+async fn fetch_chain(client: &Client, arguments: &Arguments) -> Result<Chain, Failure> {
+    let id = arguments.subject;
     if is_own_id(id) {
         return Ok((None, None, client.custody(id).await?));
     }
     let purpose = arguments.purpose.as_deref().unwrap_or("legal");
     if arguments.originals {
         let events = client.originals_custody(id).await?;
-        return Ok((None, originals::state(&client, id, purpose).await?, events));
+        return Ok((None, originals::state(client, id, purpose).await?, events));
     }
     match client.submission(id).await {
         Ok(submission) => {
@@ -77,19 +87,19 @@ async fn fetch(arguments: &Arguments) -> Result<Chain, Failure> {
             if arguments.purpose.is_none() {
                 return Ok((Some(submission), None, events));
             }
-            Ok((Some(submission), originals::state(&client, id, purpose).await?, events))
+            Ok((Some(submission), originals::state(client, id, purpose).await?, events))
         }
         // It may be a draft that is not signed yet.
         Err(failure) if failure.status().is_some_and(|it| it.as_u16() == 404) => {
             let events = client.originals_custody(id).await.map_err(|_| failure)?;
-            Ok((None, originals::state(&client, id, purpose).await?, events))
+            Ok((None, originals::state(client, id, purpose).await?, events))
         }
         Err(failure) => Err(failure),
     }
 }
 
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let (submission, draft, events) = block_on(fetch(&arguments))?;
+    let ((submission, draft, events), records) = block_on(fetch(&arguments))?;
     let record = recorded(arguments.subject, &events);
     let gaps = record.gaps();
     written(&arguments, &record, &time_bounds(&events))?;
@@ -141,8 +151,22 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         }
         false => output.line(format_args!("\nnot linked to the previous event: entries {gaps:?}")),
     }
+    if !records.is_empty() {
+        show_records(&records, output);
+        told["records"] = serde_json::json!(records);
+    }
     output.json(&told);
     Ok(ExitCode::from(if gaps.is_empty() { 0 } else { super::output::REFUSED }))
+}
+
+fn show_records(records: &[RecordInfo], output: &Output) {
+    output.line("\nTyped records, which are not linked into the chain:");
+    for record in records {
+        output.line(format_args!("● entry {:<8} {}", record.index, record.logged_at));
+        for (label, value) in &record.summary {
+            output.line(format_args!("│     {label:<28}  {value}"));
+        }
+    }
 }
 
 fn introduce(submission: &SubmissionInfo, output: &Output) {

@@ -181,6 +181,11 @@ fn show(applied: &Recovered, output: &Output) {
     ] {
         output.row(name, count, 0);
     }
+    if let Some(version) = applied.raised_format {
+        output.line(format_args!(
+            "The log now has format version {version}, because earlier tools cannot follow a new name."
+        ));
+    }
     if applied.suspended > 0 {
         output.line(format_args!(
             "Submissions suspended until a legal officer releases them: {}. See:",

@@ -1,6 +1,7 @@
 //! What depends on the time: a service put together by hand, with a clock that the test moves.
 
 use std::{
+    cell::Cell,
     net::SocketAddr,
     path::Path,
     sync::{
@@ -28,6 +29,7 @@ use attestry::{
     vault::{FileKek, Vault, VaultParts, local_objects},
     webhook::Reach,
 };
+use attestry_proof::format::FormatVersion;
 use attestry_scrub::ocr::Ocr;
 use chrono::{DateTime, TimeDelta, Utc};
 use serde_json::json;
@@ -51,6 +53,10 @@ impl Clock for Ahead {
 /// Reading the rules takes longer than most tests.
 static POLICIES: LazyLock<Arc<Policies>> =
     LazyLock::new(|| Arc::new(Policies::load(assets::policies()).unwrap()));
+
+thread_local! {
+    static NEW_LOG_FORMAT: Cell<FormatVersion> = const { Cell::new(FormatVersion::LATEST) };
+}
 
 async fn service(
     directory: &Path,
@@ -83,6 +89,11 @@ async fn service(
         Some(_) => LogSigners::read(&storage.log_keys()).unwrap(),
         None => LogSigners::create(&storage.log_keys(), &*entropy).unwrap(),
     };
+    let store = ledger.formats().unwrap();
+    if ledger.head().await.unwrap().is_none() {
+        store.set_format_version(NEW_LOG_FORMAT.get()).await.unwrap();
+    }
+    let policies = policies.for_format(store.format_version().await.unwrap());
     let first = genesis(&signers, ORIGIN, policies.files(), clock.now()).unwrap();
     let log = Open {
         origin: ORIGIN.to_owned(),
@@ -111,6 +122,14 @@ async fn service(
 /// A service whose clock is `server.clock_ahead` ahead, with one administrator.
 pub async fn start() -> Server {
     start_with(None).await
+}
+
+/// The same on a log of this format version.
+pub async fn start_at(format: FormatVersion) -> Server {
+    NEW_LOG_FORMAT.set(format);
+    let server = start().await;
+    NEW_LOG_FORMAT.set(FormatVersion::LATEST);
+    server
 }
 
 /// The same with an OCR engine.

@@ -18,11 +18,11 @@ def signer(key_file, origin):
     thumbprint = base64.urlsafe_b64encode(hashlib.sha256(cose_key).digest()).decode().rstrip("=")
     issuer = f"urn:ietf:params:oauth:ckt:sha-256:{thumbprint}"
 
-    def authorization(method, url, body):
+    def authorization(method, url, body, **more):
         now = int(time.time())
         address = urlsplit(url)._replace(query="", fragment="").geturl()
         claims = {"iss": issuer, "sub": issuer, "aud": origin, "iat": now, "exp": now + 60}
-        claims |= {"jti": secrets.token_hex(16), "htm": method, "htu": address}
+        claims |= {"jti": secrets.token_hex(16), "htm": method, "htu": address, **more}
         if body:
             digest = hashlib.sha256(body.encode() if isinstance(body, str) else body).digest()
             claims["body"] = f"sha-256=:{base64.b64encode(digest).decode()}:"

@@ -1,123 +1,97 @@
-"""journey.py RELEASED CURRENT VERSION: do the tools of a released program work against the current service?
+"""journey.py RELEASED CURRENT VERSION: do the tools of a release work against the current service?
 
-The released program creates a log of this format version, and the current one takes it over. Members with either
-program then work side by side. The journey is repeated on logs that the current program creates, up to that version.
+RELEASED is a directory with the release's program and Python package. That program creates a log of this format
+version, and the current one takes it over. Members with either program then work side by side. The journey is repeated
+on a log that the current program creates.
 """
 
 import json
 import os
-import socket
-import subprocess
-import sys
+import re
 import tempfile
-import time
-import urllib.request
 import zipfile
-from contextlib import chdir, contextmanager
+from contextlib import chdir
 from pathlib import Path
 
-OLD, NEW = (str(Path(name).resolve()) for name in sys.argv[1:3])
-VERSION = int(sys.argv[3])
-ANSWERS = (Path(__file__).resolve().parents[2] / "docs/samples/01-board-memo/answers.toml").read_text()
-PATIENCE_S = 120
-with socket.socket() as probe:
-    probe.bind(("127.0.0.1", 0))
-    ADDRESS = f"127.0.0.1:{probe.getsockname()[1]}"
-URL = f"http://{ADDRESS}"
+from tools import (
+    ANSWERS,
+    NEW,
+    OLD,
+    URL,
+    VERSION,
+    await_status,
+    by,
+    enroll,
+    fetch,
+    in_python,
+    join,
+    rotate,
+    run,
+    serving,
+    sign_in,
+    submit,
+    until,
+    verify,
+)
+
+MATTER = ("--matter", "A v. B", "--authority", "A letter.", "--yes")
+STATE = ("--state", "log.state")
+# The first release verifies consent from the contractors' answers, which releases no longer disclose.
+READS_FACTS = VERSION > 1
 
 
-def run(program, *words, code=0):
-    command = [program, "--json", *words]
-    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_S)
-    assert done.returncode == code, f"{command} ended with {done.returncode}:\n{done.stdout[-3000:]}{done.stderr}"
-    return json.loads(done.stdout)
+def create_release(version):
+    by(OLD, "eve", "release", "create", "pilot", "--purpose", "evaluation", "--version", version)
 
 
-def by(program, member, *words, code=0):
-    return run(program, *words, "--server", URL, "--key", f"{member}.pem", code=code)
+def verify_release(folder, *more):
+    verify(folder, *more, *(() if READS_FACTS else ("--no-attestations",)))
 
 
-def until(what, condition):
-    end = time.monotonic() + PATIENCE_S
-    while not condition():
-        assert time.monotonic() < end, f"timed out waiting for {what}"
-        time.sleep(0.2)
+def download(version, folder):
+    """Downloads a release of the current service with the released program, and returns its number of members."""
+    exported = by(OLD, "lab", "release", "export", "pilot", version, folder, code=0 if READS_FACTS else 1)
+    [release] = exported["report"]["releases"]
+    assert set(release["finding_counts"]) <= {"attestation", "attestation-missing"}, release
+    verify_release(folder)
+    return exported["submissions"]
 
 
-@contextmanager
-def serving(program, *options):
-    """Yields what the service announces."""
-    command = [program, "--json", "serve", "--data", "data", "--listen", ADDRESS, *options]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as service:
-        try:
-            announced = json.loads("".join(iter(lambda: service.stdout.readline() or "}\n", "}\n")) + "}")
-            assert "error" not in announced, announced
-            yield announced
-        finally:
-            service.terminate()
-            service.communicate(timeout=PATIENCE_S)
+def begin(creator, announced):
+    enroll(OLD, "admin", announced["admin_link"])
+    by(OLD, "admin", "program", "open", "pilot", "--clearance", "reviewed")
+    members = zip("contractor reviewer admin legal legal consumer".split(), "cara rosa eve lena leo lab".split())
+    for role, member in members:
+        join(OLD, role, member)
+    earlier = [submit(OLD, "cara", name) for name in ("bridge", "ferry")]
+    for submission in earlier:
+        await_status(submission, "cleared")
+    create_release("0")
+    if creator == OLD:
+        by(OLD, "lab", "release", "export", "pilot", "0", "earlier")
+    return earlier
 
 
-def enroll(program, member, link):
-    run(program, "key", "new", "--out", f"{member}.pem")
-    run(program, "enroll", link, "--key", f"{member}.pem")
+def requests_served():
+    counts = re.findall(r"^attestry_requests_total\{(.*)\} (\d+)$", fetch("/metrics").decode(), re.MULTILINE)
+    return sum(int(count) for labels, count in counts if "/metrics" not in labels)
 
 
-def join(program, role, member):
-    person = ("--program", "pilot", "--role", role, "--name", member, "--email", f"{member}@example.org")
-    enroll(program, member, by(program, "admin", "invite", *person)["link"])
+def compare_round_trips():
+    """The current client learns the format version without a further request."""
+    Path("trip.txt").write_text("One line.\n")
+    Path("answers.toml").write_text(ANSWERS)
+    requests = []
+    for program in (OLD, NEW):
+        before = requests_served()
+        options = ("--answers", "answers.toml", "--out", f"trip-{program == OLD}", "--yes")
+        by(program, "cara", "submit", "--request", "trip.txt", "--deliverable", "trip.txt", *options)
+        requests.append(requests_served() - before)
+    print(f"a submission takes {requests[0]} requests with the released client, and {requests[1]} with this one")
+    assert 0 < requests[1] <= requests[0]
 
 
-def rotate(program, member):
-    run(program, "key", "new", "--out", "next.pem")
-    by(program, member, "key", "rotate", "--to", "next.pem")
-    for suffix in ("", ".log"):
-        Path(f"next.pem{suffix}").replace(f"{member}.pem{suffix}")
-
-
-def submit(program, member, name, *more, answers=ANSWERS, anonymize=False):
-    Path(name).mkdir()
-    Path(name, "request.txt").write_text(f"Please write a note about the {name}.\n")
-    Path(name, "note.txt").write_text(f"The {name} is sound.\n")
-    Path("answers.toml").write_text(answers)
-    folder = f"{name}-copies" if anonymize else name
-    if anonymize:
-        run(program, "scrub", f"{name}/request.txt", f"{name}/note.txt", "--anonymize", "--no-model", "--out", folder)
-    files = ("--request", f"{folder}/request.txt", "--deliverable", f"{folder}/note.txt")
-    options = ("--answers", "answers.toml", "--out", f"{name}.out", "--yes", *more)
-    submission = by(program, member, "submit", *files, *options)["submission"]
-    run(OLD, "verify", f"{name}.out", "--trust", "admin.pem.log")
-    until("the scan", lambda: has_current_scan(member, submission))
-    by(program, "rosa", "review", submission, "--accept", "--yes")
-    return submission
-
-
-def has_current_scan(member, submission):
-    kinds = [event["kind"] for event in by(OLD, member, "custody", submission)["events"]]
-    return "scan" in kinds[len(kinds) - kinds[::-1].index("effort") :]
-
-
-def await_status(submission, status):
-    def is_published():
-        by(OLD, "lab", "sync", "--state", "log.state")
-        return json.loads(Path("log.state").read_text())["words"].get(submission, {}).get("status") == status
-
-    until(f"the status {status}", is_published)
-
-
-def begin(program, announced):
-    enroll(program, "admin", announced["admin_link"])
-    by(program, "admin", "program", "open", "pilot", "--clearance", "reviewed")
-    for role, member in zip("contractor reviewer admin legal consumer".split(), "cara rosa eve lena lab".split()):
-        join(program, role, member)
-    submission = submit(program, "cara", "bridge")
-    await_status(submission, "cleared")
-    return submission
-
-
-def work_side_by_side(first, version):
-    with urllib.request.urlopen(f"{URL}/api/v1/log", timeout=PATIENCE_S) as answer:
-        assert json.load(answer)["format_version"] == version
+def submit_side_by_side(first):
     join(NEW, "contractor", "carl")
     join(OLD, "contractor", "cleo")
     rotate(NEW, "rosa")
@@ -134,58 +108,135 @@ def work_side_by_side(first, version):
     by(OLD, "rosa", "clear", flagged, code=1)
     for submission in (first, anonymized, withdrawn):
         await_status(submission, "cleared")
+    return anonymized, withdrawn, flagged
 
-    by(OLD, "eve", "release", "create", "pilot", "--purpose", "evaluation", "--version", "1")
-    for program, folder in ((OLD, "release"), (NEW, "release-by-new")):
-        assert by(program, "lab", "release", "export", "pilot", "1", folder)["submissions"] == 3
-        run(OLD, "verify", folder, "--trust", "admin.pem.log")
+
+def recall_from_a_new_release(withdrawn):
+    create_release("1")
+    assert download("1", "release") == 4
+    by(NEW, "lab", "release", "export", "pilot", "1", "release-by-new")
+    if READS_FACTS:
+        verify("release-by-new")
+        client = f"attestry.Client({URL!r}, 'lab.pem')"
+        in_python(f"result = {client}.download('pilot', '1', 'release-by-python')")
+        assert in_python("result = len(list(attestry.pairs('release-by-new', 'admin.pem.log')))") == 4
     by(OLD, "cleo", "withdraw", withdrawn, "--reason", "changed-mind", "--yes")
     await_status(withdrawn, "withdrawn")
+    if not READS_FACTS:
+        assert by(NEW, "lab", "purge", "release")["removed"] == [withdrawn]
+        return
     for folder in ("release", "release-by-new"):
-        assert by(OLD, "lab", "purge", folder, "--state", "log.state")["removed"] == [withdrawn]
-        run(OLD, "verify", folder, "--trust", "admin.pem.log", "--status", "log.state")
+        assert by(OLD, "lab", "purge", folder, *STATE)["removed"] == [withdrawn]
+        verify(folder, "--status", "log.state")
+    assert withdrawn in in_python(f"result = {client}.sync('python.state')")["recalled"]
+    assert in_python(f"result = {client}.purge('release-by-python')")["removed"] == [withdrawn]
 
-    matter = ("--matter", "A v. B", "--authority", "A letter.", "--preserve-only", "--yes")
-    by(NEW, "lena", "hold", "place", "--program", "pilot", "--submission", first, *matter)
-    subjects = [[first], [anonymized], [withdrawn], [flagged], ["--release", "1"], [first, flagged]]
-    for number, subject in enumerate(subjects):
+
+def recall_from_the_earlier_release(submission):
+    """A release that was downloaded before the upgrade goes on working with the released tools."""
+    by(OLD, "cara", "withdraw", submission, "--purpose", "evaluation", "--yes")
+
+    def is_recalled():
+        by(OLD, "lab", "purge", "earlier", *STATE)
+        return not Path("earlier/submissions", submission).exists()
+
+    until("the recall", is_recalled)
+    # The other member has been amended since.
+    verify("earlier")
+    assert in_python("result = attestry.verify_dir('earlier', 'admin.pem.log')")
+
+
+def erase(submission, owner):
+    """Erases withdrawn work by a case, with a legal hold in between, and returns the case."""
+    by(OLD, owner, "withdraw", submission, "--erase", "--yes")
+
+    def its_case():
+        shown = (by(OLD, "lena", "case", "show", it["id"]) for it in by(OLD, "lena", "case", "list")["cases"])
+        cases = [it["case"] for it in shown if it["concerned"] == [submission]]
+        return next(iter(cases), {})
+
+    until("the case", lambda: its_case().get("state") == "acknowledged")
+    case = its_case()["id"]
+    hold = by(OLD, "lena", "hold", "place", "--program", "pilot", "--submission", submission, *MATTER)["hold"]
+    await_status(submission, "withdrawn" if VERSION > 1 else "uncleared")
+    by(OLD, "lena", "hold", "release", hold, "--reason", "Settled.", "--yes")
+    steps = {"triaged": "content-identified", "quarantined": "content-locked", "reviewing": "review-begun"}
+    for to, reason in steps.items():
+        by(OLD, "lena", "case", "step", case, to, "--reason", reason, "--yes")
+    upheld = ("upheld", "--reason", "consent-withdrawn", "--because", "It was asked for.")
+    by(OLD, "lena", "case", "step", case, *upheld, "--yes")
+    by(OLD, "leo", "case", "approve", case, "--yes")
+    by(OLD, "lena", "case", "step", case, "remediating", "--reason", "erasure-approved", "--yes")
+    await_status(submission, "erased")
+    return case
+
+
+def verify_certificate(case):
+    Path("erasure.pdf").write_bytes(fetch(f"/cases/{case}/erasure.pdf", sign_in("lena")))
+    verify("erasure.pdf")
+
+
+def export_packs(submissions, flagged):
+    combined = [["--release", "1"], submissions[:2]] if VERSION > 1 else []
+    for number, subject in enumerate([[flagged], *([it] for it in submissions), *combined]):
         for program in (OLD, NEW):
             pack = f"{number}-{program == OLD}.zip"
             by(program, "lena", "export", *subject, "--natives", "--out", pack)
-            by(OLD, "lab", "sync", "--state", "log.state")
-            run(OLD, "verify", pack, "--trust", "admin.pem.log", "--status", "log.state")
-    with zipfile.ZipFile("3-True.zip") as pack:
-        assert any(name.startswith("records/") for name in pack.namelist()) == (version < 3)
-    for submission in (first, flagged):
+            by(OLD, "lab", "sync", *STATE)
+            verify(pack, "--status", "log.state")
+    with zipfile.ZipFile("0-True.zip") as pack:
+        assert any(name.startswith("records/") for name in pack.namelist()) == (VERSION < 3)
+    assert in_python("result = attestry.verify_pack('0-False.zip', 'admin.pem.log')")
+    for submission in (submissions[0], flagged):
         by(OLD, "lena", "policy", "replay", submission)
 
 
-def pass_over_a_typed_record():
-    """Raising the version logs a record, which must disturb none of the tools."""
-    raised = run(NEW, "format", "--data", "data", "--raise", "3", "--yes")
-    assert raised["entry"] is not None
+def work_side_by_side(creator, first, second):
+    assert json.loads(fetch("/api/v1/log"))["format_version"] == VERSION
+    anonymized, withdrawn, flagged = submit_side_by_side(first)
+    recall_from_a_new_release(withdrawn)
+    if creator == OLD:
+        recall_from_the_earlier_release(second)
+    case = erase(anonymized, "carl")
+    if VERSION > 1:
+        verify_certificate(case)
+    by(NEW, "lena", "hold", "place", "--program", "pilot", "--submission", first, "--preserve-only", *MATTER)
+    export_packs([first, second, anonymized, withdrawn], flagged)
+    compare_round_trips()
+
+
+def pass_over_typed_records():
+    """A log at version 2 has typed records. After a raise, they must disturb none of the tools of version 3."""
+    with serving(NEW, "--format-version", "2") as announced:
+        first, _ = begin(NEW, announced)
+        *_, withdrawn, flagged = submit_side_by_side(first)
+        recall_from_a_new_release(withdrawn)
+    assert run(NEW, "format", "--data", "data", "--raise", "3", "--yes")["entry"] is not None
     with serving(NEW):
-        by(OLD, "lab", "sync", "--state", "log.state")
-        by(OLD, "lab", "purge", "release", "--state", "log.state")
-        run(OLD, "verify", "release", "--trust", "admin.pem.log", "--status", "log.state")
-        if VERSION >= 3:
-            by(OLD, "lab", "monitor", "--once", "--state", "monitor.state")
+        by(OLD, "lab", "sync", *STATE)
+        by(OLD, "lab", "purge", "release", *STATE)
+        verify("release", "--status", "log.state")
+        by(OLD, "lena", "export", flagged, "--out", "records.zip")
+        by(OLD, "lab", "monitor", "--once", "--state", "monitor.state")
+    with zipfile.ZipFile("records.zip") as pack:
+        assert any(name.startswith("records/") for name in pack.namelist())
 
 
-def journey(creator, version):
+def take_over(creator):
+    with serving(creator, *(("--format-version", str(VERSION)) if creator == NEW else ())) as announced:
+        earlier = begin(creator, announced)
+    with serving(NEW):
+        work_side_by_side(creator, *earlier)
+
+
+journeys = {
+    "a log that the released program created": lambda: take_over(OLD),
+    "a new log": lambda: take_over(NEW),
+    **({"a log with typed records": pass_over_typed_records} if VERSION >= 3 else {}),
+}
+for name, journey in journeys.items():
     with tempfile.TemporaryDirectory() as home, chdir(home):
         os.environ.update({f"XDG_{kind}_HOME": home for kind in ("CONFIG", "DATA", "STATE", "CACHE")})
-        with serving(creator, *(("--format-version", str(version)) if creator == NEW else ())) as announced:
-            first = begin(OLD, announced)
-        with serving(NEW):
-            work_side_by_side(first, version)
-        if version < 3:
-            pass_over_a_typed_record()
+        journey()
         run(NEW, "fsck", "--data", "data")
-    age = "current" if creator == NEW else "released"
-    print(f"passed on a log of version {version} that the {age} program created")
-
-
-journey(OLD, VERSION)
-for version in range(2, VERSION + 1):
-    journey(NEW, version)
+    print(f"format version {VERSION}: passed on {name}", flush=True)

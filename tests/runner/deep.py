@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from . import packages, tools
+from . import packages, released, tools
 from .checks import Checks, skipping
 from .paths import NAMES_MANIFEST, PROGRAM, TARGET
 from .steps import Context, Step, command
@@ -132,13 +132,13 @@ def _install(checks: Checks) -> list[Step]:
 
 
 def _released_tools(checks: Checks) -> list[Step]:
-    steps = []
-    after = checks.setup
+    installed = Step("request token libraries", tools.deep_packages, [checks.python, checks.npm], slots=0)
+    steps, after = [installed], [*checks.setup, installed]
     for commit in packages.FORMAT_VERSIONS:
         # One build at a time.
-        built = Step(f"building {commit}", partial(packages.build_released, commit=commit), after)
-        after = [*checks.setup, built]
-        steps += [built, Step(f"the tools of {commit}", partial(packages.released_tools, commit=commit), after)]
+        built = Step(f"building {commit}", partial(released.build, commit=commit), after)
+        after = [built]
+        steps += [built, Step(f"the tools of {commit}", partial(released.journey, commit=commit), after)]
     return steps
 
 

@@ -12,8 +12,8 @@ from .steps import Context, Failure
 PYTHON_PACKAGE = ROOT / "crates/python"
 # The only release that had no PostgreSQL.
 FIRST_RELEASE = "3f05c2b"
-# The format version of each later release.
-FORMAT_VERSIONS = {"0cb4d98": 2, "3922034": 3}
+# The format version of each release.
+FORMAT_VERSIONS = {FIRST_RELEASE: 1, "0cb4d98": 2, "3922034": 3}
 
 
 def install_python_files(context: Context) -> None:
@@ -73,29 +73,3 @@ def released_version(context: Context, release: Path) -> None:
         [version] = context.lines("psql", "-XAtc", "SELECT version FROM log_format", url)
     if int(version) != FORMAT_VERSIONS[release.name]:
         raise Failure(f"The upgrade on PostgreSQL gave the log format version {version}.")
-
-
-def released_program(commit: str) -> Path:
-    return TOOLS / "released" / commit / "attestry"
-
-
-def build_released(context: Context, commit: str) -> None:
-    """Builds the program of a released commit from the git history, and keeps it."""
-    program = released_program(commit)
-    if program.exists():
-        return
-    source = TARGET / "released" / commit
-    source.mkdir(parents=True, exist_ok=True)
-    context.run("git", "archive", "--output", source / "source.tar", commit)
-    context.run("tar", "-xf", "source.tar", cwd=source)
-    target = source / "target"
-    context.run("cargo", "build", "--locked", "--quiet", "--bin", "attestry", "--target-dir", target, cwd=source)
-    program.parent.mkdir(parents=True, exist_ok=True)
-    shutil.move(target / "debug/attestry", program)
-    shutil.rmtree(source)
-
-
-def released_tools(context: Context, commit: str) -> None:
-    """Runs a released program's main journey against the current service."""
-    script = ROOT / "tests/compat/journey.py"
-    context.run(VENV / "python", "-B", script, released_program(commit), PROGRAM, str(FORMAT_VERSIONS[commit]))

@@ -202,6 +202,10 @@ impl Application {
                 store.set_format_version(version).await?;
             }
         }
+        let policies = match ledger.formats() {
+            Some(store) => policies.for_format(store.format_version().await?),
+            None => policies,
+        };
         let log = Open {
             origin: origin.clone(),
             ledger: Arc::clone(&ledger),

@@ -562,6 +562,20 @@ impl Client {
         self.custody_at(&format!("/api/v1/drafts/{draft}/custody")).await
     }
 
+    /// The typed records about a submission that this key may read.
+    #[doc(hidden)]
+    pub async fn typed_records(
+        &self,
+        id: Uuid,
+    ) -> Result<Vec<attestry_api::intake::submissions::RecordInfo>, Failure> {
+        // A service that names no format version has neither the route nor any records.
+        if self.reported_format_version().is_none() {
+            return Ok(Vec::new());
+        }
+        self.get_signed(&format!("/api/v1/submissions/{id}/records{}", self.stated_purpose('?')))
+            .await
+    }
+
     async fn custody_at(&self, route: &str) -> Result<Vec<CustodyInfo>, Failure> {
         let mut events: Vec<CustodyInfo> = Vec::new();
         loop {

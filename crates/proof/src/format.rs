@@ -22,6 +22,17 @@ pub struct FormatVersion(pub u32);
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Feature {
+    /// Attestations of schema 2.
+    OptionalAnswers,
+    /// Flags as facts of a clearance decision.
+    Flags,
+    Waiver,
+    /// The `recall` member of a status.
+    Recall,
+    ArrivalDate,
+    Succession,
+    /// A replacement key attests to a submission of the lost key.
+    ReplacementAttests,
     Inviter,
     RotationSignatures,
     Originals,
@@ -44,11 +55,27 @@ impl Feature {
     /// The first version that has it.
     #[must_use]
     pub const fn since(self) -> FormatVersion {
-        FormatVersion(3)
+        match self {
+            Self::OptionalAnswers
+            | Self::Flags
+            | Self::Waiver
+            | Self::Recall
+            | Self::ArrivalDate
+            | Self::Succession
+            | Self::ReplacementAttests => FormatVersion(2),
+            _ => FormatVersion(3),
+        }
     }
 
     const fn description(self) -> &'static str {
         match self {
+            Self::OptionalAnswers => "an attestation of schema 2",
+            Self::Flags => "a decision about flags",
+            Self::Waiver => "waiving a flag",
+            Self::Recall => "a recall from single releases",
+            Self::ArrivalDate => "recording the day on which a counter-notice arrived",
+            Self::Succession => "continuing the log under a new name",
+            Self::ReplacementAttests => "amending work that a lost key submitted",
             Self::Inviter => "naming the inviter of a key",
             Self::RotationSignatures => "a rotation that both keys sign",
             Self::Originals => "stating whether the original files were uploaded",
@@ -65,8 +92,23 @@ impl Feature {
         }
     }
 
-    /// The feature that a payload uses, if any.
+    /// The latest feature that a payload uses, if any.
     fn of(payload: &Payload) -> Option<Self> {
+        Self::of_version_3(payload).or_else(|| Self::of_version_2(payload))
+    }
+
+    fn of_version_2(payload: &Payload) -> Option<Self> {
+        match payload {
+            Payload::Clearance(decision) => decision.flags().map(|_| Self::Flags),
+            Payload::Review(_) => payload.waiver().map(|_| Self::Waiver),
+            Payload::Status(status) => status.recall().map(|_| Self::Recall),
+            Payload::CaseStep(step) => step.arrived_on().map(|_| Self::ArrivalDate),
+            Payload::Genesis(_) => payload.succession().map(|_| Self::Succession),
+            _ => payload.has_schema_2().then_some(Self::OptionalAnswers),
+        }
+    }
+
+    fn of_version_3(payload: &Payload) -> Option<Self> {
         let is_new_flag = |flag: &str| flag == Flag::NotOnTheJob.as_str();
         match payload {
             Payload::KeyEnrolled(entry) => entry.invitation().map(|_| Self::Inviter),
@@ -127,7 +169,7 @@ pub enum Placement {
 
 impl FormatVersion {
     /// The earliest version that this release writes.
-    pub const EARLIEST: Self = Self(2);
+    pub const EARLIEST: Self = Self(1);
     /// The latest version that this release knows. New logs start at it.
     pub const LATEST: Self = Self(3);
 
@@ -154,17 +196,22 @@ impl FormatVersion {
         Feature::of(payload).map_or(Ok(()), |feature| self.require(feature))
     }
 
-    /// Removes the members that this version lacks and that only add evidence. Call it before signing.
+    /// Gives a payload the form that this version defines, where that loses only evidence or detail. Call it before signing.
     #[must_use]
     pub fn fit(self, payload: Payload) -> Payload {
         if self.admit(&payload).is_ok() {
             return payload;
         }
-        match payload {
+        let payload = match payload {
             Payload::KeyEnrolled(entry) => entry.without_evidence().into(),
             Payload::KeyRotated(entry) => entry.without_evidence().into(),
             Payload::RedactionCheck(check) => check.without_originals().into(),
+            Payload::Status(status) => status.without_recall().into(),
             other => other,
+        };
+        match self.supports(Feature::OptionalAnswers) {
+            true => payload,
+            false => payload.in_schema_1().unwrap_or(payload),
         }
     }
 
@@ -175,9 +222,10 @@ impl FormatVersion {
         match self.admit(&payload) {
             Ok(()) => Ok(Placement::Statement(payload)),
             // No reader of the log acts on these. A decision takes effect through the status that follows it.
-            Err(Unsupported { feature: Feature::TokenEvent | Feature::NotOnTheJob, .. }) => {
-                Ok(Placement::Record(payload))
-            }
+            Err(Unsupported {
+                feature: Feature::TokenEvent | Feature::Flags | Feature::NotOnTheJob,
+                ..
+            }) => Ok(Placement::Record(payload)),
             Err(unsupported) => Err(unsupported),
         }
     }

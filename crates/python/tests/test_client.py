@@ -174,3 +174,13 @@ def test_ctrl_c_stops_the_work(admin: attestry.Client, interrupt: Callable[[], N
             connection.settimeout(30)
             while connection.recv(4096):
                 pass
+
+
+def test_sync_warns_of_entries_that_need_a_later_version(
+    admin: attestry.Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    synced = admin.sync("log.state")
+    assert synced["unread"] == []
+    monkeypatch.setattr(admin, "_run", lambda _: {**synced, "unread": [7]})
+    with pytest.warns(UserWarning, match="entry 7 .* update Attestry"):
+        assert admin.sync("log.state")["unread"] == [7]

@@ -10,6 +10,7 @@ use std::{collections::BTreeSet, sync::Arc};
 use attestry_platform::keys::LogSigners;
 use attestry_proof::{
     cose::{ContentType, Subject},
+    format::{Feature, FormatVersion},
     hash::Hash,
     payload::{
         Announcement, Payload,
@@ -60,6 +61,9 @@ pub struct Recovered {
     pub suspended: u64,
     /// The cases that suspend them.
     pub cases: Vec<MatterId>,
+    /// The format version to which the succession raised the log, if it did.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub raised_format: Option<FormatVersion>,
 }
 
 /// Restored work that a lost statement may have restricted.
@@ -125,6 +129,8 @@ impl Service {
         let leaf: Hash = self.kernel.entry(LeafIndex(succession.size)).await?.leaf_hash;
         Box::pin(crate::upgrade::convert(&*self.kernel.ledger, &self.kernel.vault)).await?;
         self.use_restored_policies().await?;
+        let needed = Feature::Succession.since();
+        recovered.raised_format = Box::pin(self.kernel.raise_format(needed)).await?.map(|_| needed);
         end_unlogged_access(&*self.kernel.ledger, self.kernel.now()).await?;
         self.legal.complete_erasure_journal().await?;
         let mut doubtful =

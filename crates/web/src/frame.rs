@@ -6,6 +6,7 @@ use std::fmt::Display;
 use askama::Template;
 use attestry_api::problem::Problem;
 use attestry_http::{AppState, auth::Caller, session};
+use attestry_proof::format::{Feature, FormatVersion};
 use attestry_service::clearance::flags::Raised;
 use attestry_store::ledger::Role;
 use axum::{
@@ -66,6 +67,7 @@ pub struct Frame {
     is_https: bool,
     is_packed: bool,
     unhandled_notices: u32,
+    format: FormatVersion,
     pub(crate) context: Context,
 }
 
@@ -112,6 +114,7 @@ impl Frame {
         Self {
             context,
             unhandled_notices,
+            format: app.service.format_version().await.unwrap_or(FormatVersion::LATEST),
             language,
             path: parts.uri.path().to_owned(),
             place: parts.uri.path_and_query().map_or("/", |it| it.as_str()).to_owned(),
@@ -121,6 +124,11 @@ impl Frame {
             is_https: app.base_url.starts_with("https:"),
             is_packed: packed::is_safe_for_page(&parts.headers),
         }
+    }
+
+    /// The format version that an audit pack needs for earlier versions of the work, if the log's own is too low.
+    pub(crate) fn fuller_pack_format(&self) -> Option<FormatVersion> {
+        self.format.require(Feature::EarlierVersions).err().map(|it| it.feature.since())
     }
 
     /// Who looks at it, if they are signed in.

@@ -65,7 +65,8 @@ impl Asking {
         let profile: ProfileInfo = client.get_signed("/api/v1/profile").await?;
         let is_asked = |it: &Further| profile.further_questions.iter().any(|id| id == it.as_str());
         let further = Further::ALL.into_iter().filter(is_asked).collect();
-        let interview = Interview::new(catalogue, LOCALE, &further).map_err(Failure::service)?;
+        let interview = Interview::for_format(catalogue, LOCALE, &further, client.format_version())
+            .map_err(Failure::service)?;
         let remembered = Remembered {
             profile: Replies(profile.answers),
             employers: profile.employers.into_iter().map(Replies).collect(),

@@ -2,6 +2,7 @@
 
 use attestry::{store::outbox::Channel, vault::open_payload};
 use attestry_proof::{
+    format::Feature,
     hash::Hash,
     payload::{
         Payload, access::AccessPurpose, erasure::ErasureScope, fields::Digest, recall::Disposition,
@@ -183,9 +184,42 @@ impl World {
                 () if is_clean && is_cleared => None,
                 () => continue,
             };
-            same(&format!("copy {at}"), &told, &required)?;
+            if self.format.supports(Feature::Recall) {
+                same(&format!("copy {at}"), &told, &required)?;
+                continue;
+            }
+            // The log gives the safe instruction, and the service the exact one.
+            let is_safe = told == required
+                || required == Some(Disposition::Recalled) && (is_cleared || told.is_some());
+            same(&format!("copy {at} is safely {told:?}"), &is_safe, &true)?;
+            let service = &self.server.service;
+            let name = |member: &str| copy.release[member].as_str().unwrap();
+            let release = service.ledger().releases().release(name("program"), name("version"));
+            let release = release.await.unwrap().unwrap();
+            let exact = service.disposition_now(it.work.id, &release, Disposition::Suspended);
+            same(&format!("copy {at}, exactly"), &exact.await.unwrap(), &required)?;
         }
         Ok(())
+    }
+
+    /// Typed records hold no content, survive holds and erasure, and are for officers only.
+    pub async fn check_records(&mut self) {
+        for it in &self.facts.submissions {
+            let seat = self.facts.seat_of(it);
+            let path = format!("/api/v1/submissions/{}/records?purpose=legal", it.work.id);
+            let read = async |member| self.server.get(path.clone()).by(member).send().await;
+            let office = &self.offices[seat.program];
+            let records = read(&office.first).await.status(200).json();
+            if records != serde_json::json!([]) {
+                self.seen.insert("a typed record");
+            }
+            let text = records.to_string();
+            assert!(!it.files().into_iter().any(|file| text.contains(&digest(file).to_string())));
+            for other in [&seat.key, &office.reviewer, &office.consumer] {
+                let answer = read(other).await;
+                assert!(!answer.status.is_success() || answer.json() == serde_json::json!([]));
+            }
+        }
     }
 
     /// Whether the vault has a file, byte for byte.

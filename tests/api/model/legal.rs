@@ -62,6 +62,10 @@ impl World {
         let signed = match (signed, &scope) {
             (HoldScope::Query(found), Scope::Topics(topics)) => {
                 let [work, _] = self.facts.matches(office, *topics);
+                let feature = attestry_proof::format::Feature::EmptyKeywordHold;
+                if work.is_empty() && !self.format.supports(feature) {
+                    return;
+                }
                 let submissions = work.into_iter().map(SubmissionId).collect();
                 HoldScope::Query(HeldByQuery { submissions, ..found })
             }
@@ -156,7 +160,7 @@ impl World {
     ) -> Vec<&'static str> {
         let (server, mut seen) = (&self.server, Vec::new());
         let body = json!({ "of": of, "reader": "legal", "natives": true });
-        let call = server.post("/api/v1/packs?purpose=legal").json(&body);
+        let call = server.post("/api/v1/packs?purpose=legal&format_version=3").json(&body);
         let pack = call.by(&self.offices[office].first).send().await.status(200).body;
         let mut archive = zip::ZipArchive::new(std::io::Cursor::new(&pack)).unwrap();
         let mut found = BTreeSet::new();

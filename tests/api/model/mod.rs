@@ -12,6 +12,7 @@ mod work;
 use std::collections::BTreeSet;
 
 use attestry_proof::{
+    format::{Feature, FormatVersion},
     hash::Hash,
     payload::{fields::KeyId, hold::HoldScope, withdrawal::Purpose},
 };
@@ -29,7 +30,7 @@ const STEPS: usize = 60;
 async fn random_histories_keep_every_promise() {
     let (calls, mut seen) = (record_calls(), BTreeSet::new());
     for seed in [1018, 1423] {
-        seen.extend(run(seed, STEPS).await);
+        seen.extend(run(seed, STEPS, FormatVersion::LATEST).await);
     }
     // Otherwise a change to the generator could make the test pass without trying anything.
     let situations = [
@@ -58,12 +59,27 @@ async fn random_histories_keep_every_promise() {
     routes::require_all_covered(&calls.borrow());
 }
 
+#[tokio::test]
+async fn a_history_at_the_first_format_version_keeps_every_promise() {
+    let seen = run(1018, STEPS, FormatVersion::EARLIEST).await;
+    for situation in ["a typed record", "a release with members", "an erased submission"] {
+        assert!(seen.contains(situation), "{situation}: {seen:?}");
+    }
+}
+
 /// Random sequences rarely get this far.
 #[tokio::test]
 async fn only_the_version_with_an_erased_file_stays_recalled_also_under_a_preservation_hold() {
-    let mut world = Box::pin(World::new(1)).await;
+    for format in [FormatVersion::EARLIEST, FormatVersion::LATEST] {
+        Box::pin(erase_a_file_of_an_earlier_version(format)).await;
+    }
+}
+
+async fn erase_a_file_of_an_earlier_version(format: FormatVersion) {
+    let mut world = Box::pin(World::new(1, format)).await;
     world.facts.files = 1;
     world.submit_as(new_id(), 0, 0).await;
+    world.correct_what_cannot_be_waived().await;
     for is_amendment in [false, true] {
         while is_amendment && world.facts.submissions[0].current().contains(&0) {
             world.amend_files().await;
@@ -86,10 +102,17 @@ async fn only_the_version_with_an_erased_file_stays_recalled_also_under_a_preser
 
 #[tokio::test]
 async fn a_hold_across_programs_preserves_the_copies_of_a_contractors_erased_work() {
-    let (mut world, id) = (Box::pin(World::new(1)).await, new_id());
+    for format in [FormatVersion::EARLIEST, FormatVersion::LATEST] {
+        Box::pin(hold_erased_work(format)).await;
+    }
+}
+
+async fn hold_erased_work(format: FormatVersion) {
+    let (mut world, id) = (Box::pin(World::new(1, format)).await, new_id());
     world.facts.files = 1;
     // Seats 1 and 2 are the same person's, in different programs.
     world.submit_as(id, 1, 0).await;
+    world.correct_what_cannot_be_waived().await;
     world.review().await;
     world.settle().await;
     world.waive().await;
@@ -116,8 +139,10 @@ async fn many_more_random_histories_keep_every_promise() {
     let seeds = std::env::var("MODEL_SEEDS").unwrap_or_else(|_| "100..140".to_owned());
     let (first, end) = seeds.split_once("..").unwrap();
     let steps = std::env::var("MODEL_STEPS").map_or(STEPS, |steps| steps.parse().unwrap());
-    for seed in first.parse().unwrap()..end.parse().unwrap() {
-        println!("seed {seed} passed: {:?}", run(seed, steps).await);
+    for seed in first.parse::<u64>().unwrap()..end.parse().unwrap() {
+        // Every fourth history is of each earlier format version.
+        let format = FormatVersion([1, 2, 3, 3][seed as usize % 4]);
+        println!("seed {seed} passed: {:?}", run(seed, steps, format).await);
     }
 }
 
@@ -171,13 +196,16 @@ struct World {
     portal_token: String,
     facts: Facts,
     dice: Dice,
+    format: FormatVersion,
+    /// The seats whose key replaced a lost one.
+    recovered: BTreeSet<usize>,
     is_under_dual_control: bool,
     seen: BTreeSet<&'static str>,
 }
 
 impl World {
-    async fn new(seed: u64) -> Self {
-        let server = clock::start().await;
+    async fn new(seed: u64, format: FormatVersion) -> Self {
+        let server = clock::start_at(format).await;
         server.open_program("second").await;
         let mut offices = Vec::new();
         for program in PROGRAMS {
@@ -194,12 +222,20 @@ impl World {
             portal_token,
             facts,
             dice: Dice(seed),
+            format,
+            recovered: BTreeSet::new(),
             is_under_dual_control: false,
             seen,
         };
         world.add_person(&[0]).await;
         world.add_person(&[0, 1]).await;
         world
+    }
+
+    async fn correct_what_cannot_be_waived(&mut self) {
+        if !self.format.supports(Feature::Waiver) && self.facts.submissions[0].is_adverse {
+            self.amend_answers().await;
+        }
     }
 
     async fn act(&mut self, action: usize) {
@@ -233,9 +269,9 @@ impl World {
     }
 }
 
-async fn run(seed: u64, steps: usize) -> BTreeSet<&'static str> {
+async fn run(seed: u64, steps: usize, format: FormatVersion) -> BTreeSet<&'static str> {
     const RESTART: usize = 54;
-    let mut world = Box::pin(World::new(seed)).await;
+    let mut world = Box::pin(World::new(seed, format)).await;
     for step in 0..steps {
         let action = [0, 4, 0].get(step).copied().unwrap_or_else(|| world.dice.below(RESTART + 1));
         println!("seed {seed}, step {step}: action {action}");
@@ -248,8 +284,11 @@ async fn run(seed: u64, steps: usize) -> BTreeSet<&'static str> {
         Box::pin(world.settle()).await;
     }
     Box::pin(world.release()).await;
-    Box::pin(world.forget_under_dual_control()).await;
+    if format.supports(Feature::DualControl) {
+        Box::pin(world.forget_under_dual_control()).await;
+    }
     Box::pin(world.settle()).await;
+    Box::pin(world.check_records()).await;
     fsck(world.server).await;
     world.seen
 }

@@ -93,6 +93,7 @@ impl World {
         replace(server, &seat.key, &new, &new).await.status(201);
         seat.earlier.push(std::mem::replace(&mut seat.key, new));
         seat.is_valid = true;
+        self.recovered.insert(at);
     }
 
     async fn forget(&self, key: &Member) -> bool {

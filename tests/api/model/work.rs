@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use attestry::service::drafts::ABANDONED_AFTER_S;
 use attestry_proof::{
+    format::Feature,
     hash::Hash,
     payload::withdrawal::{Purpose, Scope},
 };
@@ -107,7 +108,9 @@ impl World {
         self.dice.pick(&facts.submissions, |it| {
             let seat = facts.seat_of(it);
             let may = seat.is_valid && facts.is_known(seat) && !it.asks_for_erasure;
-            may && facts.is_open(it) && fits(it)
+            let is_admitted = self.format.supports(Feature::ReplacementAttests)
+                || !self.recovered.contains(&it.seat);
+            may && is_admitted && facts.is_open(it) && fits(it)
         })
     }
 
@@ -164,6 +167,10 @@ impl World {
         let flags: Vec<&str> = flags.map(|it| it["flag"].as_str().unwrap()).collect();
         assert!(!flags.is_empty(), "submission {at} is flagged: {told}");
         let waived = waiver(server, officer, it.work.id, &it.leaves, &flags);
+        if !self.format.supports(Feature::Waiver) {
+            server.send(&waived, officer).await.status(400);
+            return;
+        }
         server.send(&waived, officer).await.status(201);
         let it = &mut self.facts.submissions[at];
         (it.is_adverse_waived, it.is_tainted) = (true, false);

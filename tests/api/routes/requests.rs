@@ -155,6 +155,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/profile", LOG),
     ("GET /api/v1/submissions/{id}", WORK),
     ("GET /api/v1/submissions/{id}/custody", OPENED),
+    ("GET /api/v1/submissions/{id}/records", OPENED),
     ("GET /api/v1/submissions/{id}/pack", OPENED),
     ("GET /api/v1/submissions/{id}/cases", WORK),
     ("POST /api/v1/submissions/{id}/clearance", WORK),
@@ -617,6 +618,7 @@ async fn submission(world: &World, route: &str, target: &str, caller: &Caller) -
     let named = path(format!("/files/{}", Hash::of(&content)));
     let call = match route {
         "GET /api/v1/submissions/{id}" => server.get(path(String::new())),
+        "GET /api/v1/submissions/{id}/records" => server.get(path(format!("/records{purpose}"))),
         "GET /api/v1/submissions/{id}/custody" => server.get(path(format!("/custody{purpose}"))),
         "GET /api/v1/submissions/{id}/pack" => server.get(path(format!("/pack{purpose}"))),
         "GET /api/v1/submissions/{id}/envelope" => server.get(path("/envelope".into())),

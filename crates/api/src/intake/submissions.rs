@@ -76,6 +76,18 @@ pub struct CustodyInfo {
     pub time: Option<TimeStampInfo>,
 }
 
+/// A typed record: an entry about a submission that is not linked into its chain of custody.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[doc(hidden)]
+pub struct RecordInfo {
+    /// Position.
+    pub index: u64,
+    /// When its batch was committed, by the service's clock, RFC 3339.
+    pub logged_at: String,
+    /// Its contents, as labels and values.
+    pub summary: Vec<(String, String)>,
+}
+
 /// Identifies the openings of a manifest.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]

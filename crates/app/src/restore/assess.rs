@@ -6,7 +6,7 @@ use attestry_client::failure::Failure;
 use attestry_log::{guard::Guard, lineage};
 use attestry_platform::keys::LogSigners;
 use attestry_proof::{
-    format::Feature,
+    format::{Feature, FormatVersion},
     hash::Hash,
     log::note::{KeyKind, VerifierKey},
     payload::{
@@ -54,8 +54,11 @@ pub(super) async fn plan(
 ) -> Result<Option<Succession>, Failure> {
     let head = ledger.head().await.map_err(Failure::service)?;
     let head = head.ok_or_else(|| Failure::refused("the ledger has no entries"))?;
-    if let Some(store) = ledger.formats().filter(|_| request.wants_new_keys) {
-        let version = store.format_version().await.map_err(Failure::service)?;
+    let version = match ledger.formats() {
+        Some(store) => store.format_version().await.map_err(Failure::service)?,
+        None => FormatVersion::LATEST,
+    };
+    if request.wants_new_keys {
         version.require(Feature::NewKeys).map_err(|error| {
             Failure::refused(format!(
                 "{error}. If you are restoring a backup, finish that without --new-keys first"
@@ -107,7 +110,7 @@ pub(super) async fn plan(
         journal_complete: last.is_some() && has_orders && reaches_back,
         signature: String::new(),
     };
-    let Some(successor) = request.successor else { return Err(ask(&succession)) };
+    let Some(successor) = request.successor else { return Err(ask(&succession, version)) };
     if is_known(successor) || succession.replaced().any(|name| name == successor) {
         return Err(Failure::usage(format!(
             "this log has been named {successor} before; give --successor a new name"
@@ -130,10 +133,14 @@ pub(super) async fn plan(
             succession.loss()
         )));
     }
-    if request.is_confirmed { Ok(Some(succession)) } else { Err(ask(&succession)) }
+    if request.is_confirmed { Ok(Some(succession)) } else { Err(ask(&succession, version)) }
 }
 
-fn ask(succession: &Succession) -> Failure {
+fn ask(succession: &Succession, version: FormatVersion) -> Failure {
+    let raise = version.require(Feature::Succession).err().map(|it| {
+        let needed = it.feature.since();
+        format!("\nThat also raises the format version from {version} to {needed}, so earlier tools must be updated")
+    });
     let found = match &succession.last_head {
         Some(last) => format!("the guard has recorded {}", last.size),
         None => "the guard is lost or outdated (check --guard)".to_owned(),
@@ -148,10 +155,11 @@ fn ask(succession: &Succession) -> Failure {
     };
     Failure::refused(format!(
         "nothing was restored: the data has {} entries, and {found}, so {}.\n{journal}.\nIf there \
-         is no newer copy, end {} permanently and continue under a new name: add --successor ORIGIN --yes",
+         is no newer copy, end {} permanently and continue under a new name: add --successor ORIGIN --yes{}",
         succession.size,
         succession.loss(),
-        succession.old_origin()
+        succession.old_origin(),
+        raise.unwrap_or_default()
     ))
 }
 

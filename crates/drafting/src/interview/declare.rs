@@ -49,7 +49,7 @@ impl Interview {
         sides: &[&Manifest],
         mut salt: impl FnMut() -> [u8; 32],
     ) -> Result<Vec<Payload>, AnswersError> {
-        let said = BodyBuilder(checked.replies());
+        let said = BodyBuilder(checked.replies(), self.asks_all);
         let locale = self.texts().first().map_or("", ClauseText::locale);
         let notice = |set| -> Result<Value, AnswersError> {
             Ok(json!({ "shown": reference(envelopes::text(context.catalogue, set, locale)?)? }))
@@ -112,8 +112,9 @@ pub fn with_originals(
     payloads.into_iter().map(|payload| payload.with_originals(originals).map_err(refused)).collect()
 }
 
-/// Checked answers. A question that was not asked gives `null`, which schema 2 reads as omitted.
-struct BodyBuilder<'a>(&'a Replies);
+/// Checked answers. A question that was not asked gives `null`, which schema 2 reads as omitted. The flag says that
+/// nothing may be omitted.
+struct BodyBuilder<'a>(&'a Replies, bool);
 
 impl BodyBuilder<'_> {
     fn get(&self, id: &str) -> Option<&str> {
@@ -179,6 +180,7 @@ impl BodyBuilder<'_> {
                 "from": self.get("license-from"),
                 "to": "the signer",
                 "instrument": self.get("license-terms"),
+                "document": self.get("copy:license"),
             })),
             _ => None,
         }
@@ -235,7 +237,11 @@ impl BodyBuilder<'_> {
             let finding = match self.get(&format!("agreement-{kind}")) {
                 None => json!(NONE),
                 Some("not-reviewed") => json!("not-reviewed"),
-                Some(restricts) => json!({ "reviewed": { "restricts": restricts } }),
+                Some(restricts) => json!({ "reviewed": {
+                    "restricts": restricts,
+                    "document": self.get(&format!("copy:{kind}")),
+                    "survival": self.1.then_some("not-stated"),
+                } }),
             };
             json!({ "kind": kind, "finding": finding })
         };
@@ -289,12 +295,17 @@ impl BodyBuilder<'_> {
     }
 
     fn task_authority(&self) -> Value {
+        let asked = match self.get("request-owner") {
+            None => Value::Null,
+            Some("party") => self.party(),
+            Some(owner) => json!({ "owner": owner, "name": self.get("request-owner-name") }),
+        };
         let (right, ownership) = match self.0.get("request-right") {
             "author" => (json!("author"), json!({ "owner": "signer" })),
             "author-not-owner" => (json!("author"), self.party()),
-            "permission" => (json!({ "permission": self.grant() }), Value::Null),
-            "license" => (json!({ "licence": self.get("request-license") }), Value::Null),
-            other => (json!(other), Value::Null),
+            "permission" => (json!({ "permission": self.grant() }), asked),
+            "license" => (json!({ "licence": self.get("request-license") }), asked),
+            other => (json!(other), asked),
         };
         let data =
             json!({ "what": self.get("personal-what"), "basis": self.get("personal-basis") });
@@ -322,6 +333,8 @@ impl BodyBuilder<'_> {
             // The question asks for an estimate.
             "basis": "estimate",
             "on_the_job": on_the_job,
+            "period": self.work_period().filter(|_| self.1),
+            "evidence": self.1.then(|| json!([])),
         })
     }
 }

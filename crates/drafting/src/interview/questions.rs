@@ -6,6 +6,7 @@ use attestry_policy::{
     clauses::{ClauseCatalogue, ClauseText},
     questions::Further,
 };
+use attestry_proof::format::{Feature, FormatVersion};
 use attestry_proof::payload::{
     DECLARATION_CLAUSES, StatementKind,
     effort::Seniority,
@@ -18,6 +19,9 @@ use attestry_proof::payload::{
 
 use super::replies::Replies;
 use crate::envelopes::{self, EnvelopeError};
+
+/// Whether the signer has a copy of a document.
+const DOCUMENTS: [&str; 2] = ["held-undisclosed", "not-held"];
 
 /// The option of a checklist that excludes the others.
 pub const NONE: &str = "none";
@@ -89,6 +93,8 @@ pub struct Question {
 pub struct Interview {
     questions: Vec<Question>,
     texts: Vec<ClauseText>,
+    /// Whether its attestations may omit nothing.
+    pub(super) asks_all: bool,
 }
 
 impl Interview {
@@ -102,7 +108,24 @@ impl Interview {
         locale: &str,
         further: &BTreeSet<Further>,
     ) -> Result<Self, EnvelopeError> {
-        let (texts, further) = match catalogue.current(DECLARATION_CLAUSES, locale) {
+        Self::for_format(catalogue, locale, further, FormatVersion::LATEST)
+    }
+
+    /// As [`Self::new`], for a log of this format version. One without optional answers has no declaration and no title,
+    /// and asks for every member of an attestation.
+    ///
+    /// # Errors
+    /// [`EnvelopeError::NoText`].
+    #[doc(hidden)]
+    pub fn for_format(
+        catalogue: &ClauseCatalogue,
+        locale: &str,
+        further: &BTreeSet<Further>,
+        format: FormatVersion,
+    ) -> Result<Self, EnvelopeError> {
+        let asks_all = !format.supports(Feature::OptionalAnswers);
+        let declaration = catalogue.current(DECLARATION_CLAUSES, locale).filter(|_| !asks_all);
+        let (texts, further) = match declaration {
             Some(declaration) => (vec![declaration.clone()], further.clone()),
             None => {
                 let text = |kind: &StatementKind| {
@@ -111,14 +134,15 @@ impl Interview {
                 (ATTESTED.iter().map(text).collect::<Result<_, _>>()?, Further::ALL.into())
             }
         };
-        let mut list = List { questions: Vec::new(), section: Section::Describe, further };
+        let mut list =
+            List { questions: Vec::new(), section: Section::Describe, further, asks_all };
         list.describe();
         list.profile();
         list.agreements();
         list.rights();
         list.work();
         list.declaration(&texts);
-        Ok(Self { questions: list.questions, texts })
+        Ok(Self { questions: list.questions, texts, asks_all })
     }
 
     /// Every question, in order; a follow-up comes after the questions that it depends on.
@@ -158,6 +182,7 @@ struct List {
     questions: Vec<Question>,
     section: Section,
     further: BTreeSet<Further>,
+    asks_all: bool,
 }
 
 impl Question {
@@ -192,7 +217,9 @@ impl List {
     }
 
     fn describe(&mut self) {
-        self.ask("title", Input::Line);
+        if !self.asks_all {
+            self.ask("title", Input::Line);
+        }
         self.ask("hours", Input::Hours);
         self.one("party", &["employer", "client", "self"]);
         self.ask("party-name", Input::Line).when("party", &["employer", "client"]);
@@ -224,13 +251,16 @@ impl List {
         for kind in AgreementKind::ALL {
             self.one(&format!("agreement-{kind}"), &["no", "covered", "yes", "not-reviewed"])
                 .when("agreements", &[kind.as_str()]);
+            if self.asks_all {
+                self.one(&format!("copy:{kind}"), &DOCUMENTS)
+                    .when(&format!("agreement-{kind}"), &["no", "covered", "yes"]);
+            }
         }
         self.one("permission", &["obtained", "not-needed", "not-obtained"]);
         self.ask("permission-by", Input::Line).when("permission", &["obtained"]);
         self.ask("permission-position", Input::Line).when("permission", &["obtained"]);
         self.ask("permission-date", Input::Date).when("permission", &["obtained"]);
-        self.one("permission-document", &["held-undisclosed", "not-held"])
-            .when("permission", &["obtained"]);
+        self.one("permission-document", &DOCUMENTS).when("permission", &["obtained"]);
         let exclusion = self.one("exclusion", &["permission"]).offering(ExclusionGround::ALL);
         for kind in AgreementKind::ALL {
             exclusion.when(&format!("agreement-{kind}"), &["covered"]);
@@ -248,9 +278,17 @@ impl List {
             .when("hire", &["yes", "unsure"]);
         self.ask("license-from", Input::Line).when("license", &["granted"]);
         self.ask("license-terms", Input::Line).when("license", &["granted"]);
+        if self.asks_all {
+            self.one("copy:license", &DOCUMENTS).when("license", &["granted"]);
+        }
         let rights = ["author", "permission", "license", "author-not-owner", "none-known"];
         self.one("request-right", &rights);
         self.ask("request-license", Input::Line).when("request-right", &["license"]);
+        if self.asks_all {
+            self.one("request-owner", &["signer", "party", "other"])
+                .when("request-right", &["permission", "license", "none-known"]);
+            self.ask("request-owner-name", Input::Line).when("request-owner", &["other"]);
+        }
         if self.asks(Further::Role) {
             self.ask("role", Input::Line);
         }

@@ -51,6 +51,11 @@ pub fn replies_of<'a>(said: impl IntoIterator<Item = &'a Payload>) -> Replies {
     reader.replies
 }
 
+/// The answer to whether the signer has a copy.
+fn held(document: &Document) -> &'static str {
+    if *document == Document::NotHeld { "not-held" } else { "held-undisclosed" }
+}
+
 #[derive(Default)]
 struct Reader {
     replies: Replies,
@@ -127,7 +132,11 @@ impl Reader {
             let finding = match agreement.finding {
                 AgreementFinding::None => continue,
                 AgreementFinding::NotReviewed => "not-reviewed",
-                AgreementFinding::Reviewed { restricts, .. } => restricts.as_str(),
+                AgreementFinding::Reviewed { restricts, ref document, .. } => {
+                    let field = "body.agreements.*.finding.reviewed.document";
+                    self.optional(&format!("copy:{}", agreement.kind), field, held(document));
+                    restricts.as_str()
+                }
             };
             is_covered |= finding == Restriction::Covered.as_str();
             self.tick("agreements", agreement.kind);
@@ -172,8 +181,7 @@ impl Reader {
         self.put("permission-by", &grant.by);
         self.put("permission-position", &grant.position);
         self.put("permission-date", grant.date);
-        let is_held = grant.document != Document::NotHeld;
-        self.put("permission-document", if is_held { "held-undisclosed" } else { "not-held" });
+        self.put("permission-document", held(&grant.document));
     }
 
     fn own_work(&mut self, said: &OwnWork) {
@@ -195,6 +203,10 @@ impl Reader {
                 self.put("license", "granted");
                 self.joined("license-from", chain.iter().map(|it| &it.from));
                 self.joined("license-terms", chain.iter().map(|it| &it.instrument));
+                if let [only] = chain {
+                    let field = "body.licence_chain.*.document";
+                    self.optional("copy:license", field, held(&only.document));
+                }
             }
         }
         self.optional("role", "body.role", &said.role);
@@ -265,6 +277,19 @@ impl Reader {
             ShareRight::Other(_) => None,
         };
         self.replies.set("request-right", right);
+        if said.right_to_share != ShareRight::Author && !self.unanswered.contains(&"body.ownership")
+        {
+            let owner = match said.ownership.owner {
+                Owner::Signer => "signer",
+                _ if self.is_party(&said.ownership) => "party",
+                _ => "other",
+            };
+            self.put("request-owner", owner);
+            self.replies.set(
+                "request-owner-name",
+                said.ownership.name.as_ref().filter(|_| owner == "other"),
+            );
+        }
         self.optional("requester", "body.requester", said.requester);
         self.optional("requester-role", "body.requester_role", &said.requester_role);
         self.optional("channel", "body.channel", said.channel);

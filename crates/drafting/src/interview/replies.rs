@@ -150,7 +150,7 @@ impl Question {
             {
                 Err(Problem::NoPermission)
             }
-            ("owner", "party") | ("request-right", "author-not-owner")
+            ("owner" | "request-owner", "party") | ("request-right", "author-not-owner")
                 if earlier.has("party", "self") =>
             {
                 Err(Problem::NoParty)

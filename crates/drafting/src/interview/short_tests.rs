@@ -229,6 +229,28 @@ fn a_catalog_without_the_declaration_asks_everything_and_signs_its_own_texts() {
 }
 
 #[test]
+fn the_first_format_version_gets_schema_1_with_an_answer_for_every_member() {
+    let first = attestry_proof::format::FormatVersion::EARLIEST;
+    let interview = Interview::for_format(&catalogue(), "en", &BTreeSet::new(), first).unwrap();
+    let agreement = "agreements=nda|agreement-nda=no|copy:nda=not-held";
+    let license = "owner=party|license=granted|license-from=Quillmere|license-terms=Policy 4|\
+                   copy:license=held-undisclosed";
+    let request =
+        "request-right=license|request-license=Policy 4|request-owner=other|request-owner-name=Ana";
+    for changes in ["", agreement, license, request, "request-right=none-known|request-owner=party"]
+    {
+        for payload in declared(&interview, &replies(&format!("{FURTHER}|{changes}"))) {
+            let fitted = first.fit(payload);
+            assert_eq!(first.admit(&fitted), Ok(()), "{} with {changes}", fitted.kind());
+        }
+    }
+    // A placeholder never becomes an answer.
+    for payload in declared(&self::interview(&[]), &replies("")) {
+        assert_eq!(first.fit(payload.clone()), payload);
+    }
+}
+
+#[test]
 fn statements_from_an_answers_file_give_the_profile() {
     let interview = interview(&[]);
     for (path, text) in samples() {

@@ -201,7 +201,9 @@ mod tests {
     #[test]
     fn each_language_has_every_question_and_option_and_nothing_else() {
         let mut ids = BTreeSet::from(["q-agreement".to_owned()]);
-        for question in interview().questions() {
+        let first = attestry_proof::format::FormatVersion::EARLIEST;
+        let longest = Interview::for_format(&catalogue(), "en", &BTreeSet::new(), first).unwrap();
+        for question in interview().questions().iter().chain(longest.questions()) {
             let about = About::of(question);
             if let About::Itself(id) = about {
                 ids.extend([format!("q-{id}"), format!("q-{id}-short")]);

@@ -8,6 +8,8 @@ mod replay;
 pub(crate) use dossier::{Weighed, dossier};
 pub use facts::{AttestationFact, AttestationKind, ClearanceFacts, ReviewFact, ScanFact};
 pub use flags::Flags;
+#[doc(hidden)]
+pub use flags::without_flag_rules;
 pub use replay::{Fact, Recorded, RecordedFacts, Replay, replay, replay_flagged};
 
 use serde::{Deserialize, Serialize};

@@ -238,6 +238,20 @@ impl Payload {
         Self::parse(payload.to_string().as_bytes(), true)
     }
 
+    pub(crate) fn has_schema_2(&self) -> bool {
+        self.omitted().is_some()
+    }
+
+    /// The same attestation in schema 1; `None` unless it has schema 2, and says nothing that schema 1 cannot.
+    pub(crate) fn in_schema_1(&self) -> Option<Self> {
+        if self.omitted()? != Omitted::default() || self.clause_set() == DECLARATION_CLAUSES {
+            return None;
+        }
+        let mut payload: Value = serde_json::from_slice(&self.to_bytes()).ok()?;
+        payload["schema"] = json!(super::SCHEMA_VERSION);
+        Self::parse(payload.to_string().as_bytes(), true).ok()
+    }
+
     /// The title of the submission, which a `task-authority` of schema 2 may have.
     #[must_use]
     pub fn title(&self) -> Option<&str> {

@@ -576,6 +576,15 @@ impl Announcement<Status> {
         Self(AnnouncementJson { recall, ..Self::plain(body).0 }).checked()
     }
 
+    /// The same without `recall`. What that member only suspends is then `uncleared`, so that nobody deletes it.
+    pub(crate) fn without_recall(mut self) -> Self {
+        use super::status::SubmissionStatus::{Erased, Uncleared, Withdrawn};
+        if self.0.recall.take().is_some() && matches!(self.0.body.status, Withdrawn | Erased) {
+            self.0.body.status = Uncleared;
+        }
+        self
+    }
+
     /// From which releases the submission is recalled; `None` if the status alone tells.
     #[must_use]
     pub fn recall(&self) -> Option<&[Recall]> {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use attestry_client::{Client, failure::Failure};
-use attestry_proof::size::LeafIndex;
+use attestry_proof::{format::Feature, size::LeafIndex};
 use attestry_verify::{Report, Verdict};
 use serde::Serialize;
 use uuid::Uuid;
@@ -55,6 +55,28 @@ async fn requested(client: &Client, release: Uuid) -> Result<BTreeSet<Uuid>, Fai
 }
 
 impl PurgePlan {
+    /// In a log whose statuses cannot recall a member from single releases, the service says which of them do. It can
+    /// thus only have a member deleted that the log has suspended.
+    pub(super) async fn add_recorded_recalls(
+        &mut self,
+        client: &Client,
+        release: (&str, &str),
+    ) -> Result<(), Failure> {
+        let changed = self.suspended.iter().map(|it| it.status_entry.0);
+        let (Some(first), Some(last)) = (changed.clone().min(), changed.max()) else {
+            return Ok(());
+        };
+        if client.format_version().supports(Feature::Recall) {
+            return Ok(());
+        }
+        let recalls =
+            BTreeSet::from_iter(client.recalling_entries(release, (first, last + 1)).await?);
+        self.recalled
+            .extend(self.suspended.extract_if(.., |it| recalls.contains(&it.status_entry.0)));
+        self.recalled.sort_by_key(|it| it.submission);
+        Ok(())
+    }
+
     /// Superseded versions are deleted, unless the service says to preserve them, which a status cannot express.
     pub(super) async fn decide_superseded(
         &mut self,

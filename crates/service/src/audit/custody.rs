@@ -13,6 +13,7 @@ use attestry_proof::{
         access::{AccessAct, AccessObject},
         fields::Timestamp,
     },
+    record::TypedRecord,
     size::{LeafIndex, TreeSize},
 };
 use attestry_store::ledger::{EntryRecord, KeyRecord, SubmissionRecord};
@@ -58,6 +59,15 @@ pub struct CustodyEvent {
     pub time: Option<TimeBound>,
 }
 
+/// A typed record about a submission. It is not linked into the chain of custody.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+pub struct RecordEvent {
+    pub index: LeafIndex,
+    pub logged_at: Timestamp,
+    pub summary: Vec<(&'static str, String)>,
+}
+
 impl AuditService {
     /// The events of a submission, case or hold that the caller may read, from position `from` on. Those of
     /// cases and holds are for the officers who handle them: they name everybody who had a part in it.
@@ -99,6 +109,36 @@ impl AuditService {
             Some(originals) => self.chain(originals, from, &Reader::of_officer()).await,
             None => Err(ServiceError::NotFound { what: "draft", id: draft.to_string() }),
         }
+    }
+
+    /// The typed records about a submission. As in an audit pack, only those who may read everything get any.
+    ///
+    /// # Errors
+    /// Those of [`Self::custody`].
+    pub(super) async fn typed_records(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+        stated: &Stated,
+    ) -> Result<Vec<RecordEvent>, ServiceError> {
+        let (record, _) =
+            self.kernel.submission_for(caller, Action::ReadSubmission, submission).await?;
+        let acting = self.kernel.as_case_officer(caller, &record).await?;
+        if !self.kernel.may_read_accesses(&acting, &record) {
+            return Ok(Vec::new());
+        }
+        let records = self.kernel.open_records(submission).await?;
+        if records.is_empty()
+            || !self.reader_of_submission(caller, submission, stated).await?.sealed
+        {
+            return Ok(Vec::new());
+        }
+        let indices: Vec<LeafIndex> = records.iter().map(|(index, _)| *index).collect();
+        let times = self.kernel.ledger.committed_at(&indices).await?;
+        let event = |((index, record), time): ((LeafIndex, TypedRecord), Option<i64>)| {
+            Ok(RecordEvent { index, logged_at: logged_at(time)?, summary: record.summary() })
+        };
+        records.into_iter().zip(times).map(event).collect()
     }
 
     /// The vault ID under which a draft's reads and erasure are logged, if the caller handles its program's cases.

@@ -33,6 +33,13 @@ delegate! {
         draft: Uuid,
         from: LeafIndex,
     ) -> Result<Vec<CustodyEvent>, ServiceError>;
+    #[doc(hidden)]
+    async fn typed_records(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        stated: &'a Stated,
+    ) -> Result<Vec<super::custody::RecordEvent>, ServiceError>;
     async fn last_custody(
         &'a self,
         caller: &'a KeyRecord,

@@ -71,7 +71,13 @@ impl ClearanceService {
             }
         };
         let published = self.status_before(submission, LeafIndex(u64::MAX)).await?;
-        let differs = published.as_ref().and_then(Announcement::recall) != recall.as_deref();
+        // The status itself differs where it stood in for a recorded one, until the format version was raised.
+        let is_stand_in = published
+            .as_ref()
+            .zip(record.published)
+            .is_some_and(|(said, word)| said.body().status != word.status);
+        let differs =
+            is_stand_in || published.as_ref().and_then(Announcement::recall) != recall.as_deref();
         Ok(RecallDue {
             recall,
             differs,
@@ -160,7 +166,7 @@ impl ClearanceService {
         let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(None) };
         let Some(bytes) = store.status_before(submission, before).await? else { return Ok(None) };
         Ok(match Payload::parse(&bytes, false)? {
-            Payload::Status(said) => Some(said),
+            Payload::Status(said) => Some(self.kernel.exact_status(said).await?),
             _ => None,
         })
     }

@@ -3,13 +3,10 @@
 use std::{collections::BTreeSet, time::Duration};
 
 use attestry_log::LogError;
-use attestry_proof::{
-    cose::{ContentType, Subject},
-    payload::{
-        Announcement, Payload,
-        fields::SubmissionId,
-        status::{Status, SubmissionStatus},
-    },
+use attestry_proof::payload::{
+    Announcement,
+    fields::SubmissionId,
+    status::{Status, SubmissionStatus},
 };
 use attestry_store::ledger::{Effect, Precondition, SubmissionRecord};
 use futures_util::future::join_all;
@@ -140,7 +137,7 @@ impl ClearanceService {
             purposes: word.purposes.iter().collect(),
             effective_at: timestamp(now)?,
         };
-        let payload = Payload::from(Announcement::recalling(body, due.recall)?);
+        let status = Announcement::recalling(body, due.recall)?;
         let unchanged = Precondition::Standing {
             submission: record.id,
             said: record.said,
@@ -151,15 +148,7 @@ impl ClearanceService {
         {
             effects.extend(self.notifications.cleared_mail(record).await?);
         }
-        let candidate = self
-            .kernel
-            .own_entry(
-                now.timestamp(),
-                (ContentType::Status, Subject::Submission(record.id)),
-                &payload,
-                ([unchanged].into_iter().chain(due.rests_on).collect(), effects),
-            )
-            .await?;
-        Ok(self.kernel.log.append(candidate).await?.appended)
+        let preconditions = [unchanged].into_iter().chain(due.rests_on).collect();
+        self.kernel.log_status(now.timestamp(), status, (preconditions, effects)).await
     }
 }

@@ -69,6 +69,12 @@ impl Kernel {
         Ok(version)
     }
 
+    /// As [`Self::format`], for callers that cannot wait. It is read before the first request is served.
+    pub(crate) fn known_format(&self) -> FormatVersion {
+        let known = Some(self.format.version.load(Ordering::Acquire)).filter(|it| *it > 0);
+        known.map_or(FormatVersion::LATEST, FormatVersion)
+    }
+
     /// Refuses a feature that the log's format version lacks.
     pub(crate) async fn require_format(&self, feature: Feature) -> Result<(), ServiceError> {
         Ok(self.format().await?.require(feature)?)

@@ -8,6 +8,7 @@ use std::{
 use attestry_drafting::scan_rules::{SCAN_FOLDER, scan_files};
 use attestry_policy::{
     clauses::{CatalogueError, ClauseCatalogue},
+    clearance::without_flag_rules,
     engine::PolicyEngine,
     letters::{self, Letters},
     load::LoadError,
@@ -15,6 +16,7 @@ use attestry_policy::{
     takedown,
 };
 use attestry_proof::{
+    format::{Feature, FormatVersion},
     hash::Hash,
     payload::{
         DECLARATION_CLAUSES,
@@ -36,6 +38,9 @@ const SAME_SECOND: Duration = Duration::from_millis(250);
 
 /// How the files of that folder begin that say what reading met, and look for nothing.
 const NOTICES: &str = "notices";
+
+/// Clients try every example of the scanner rules, and those of format version 1 do not find this one.
+const LATER_SCAN_EXAMPLE: &str = "    \"POSTGRES_PASSWORD: plum{}treegarden\",\n";
 
 /// Why a bundle cannot be put in force.
 #[derive(Debug, thiserror::Error)]
@@ -132,6 +137,22 @@ impl Policies {
             scan_rules: OnceLock::new(),
             reading_rules: OnceLock::new(),
         })
+    }
+
+    /// The bundle that a log of this format version adopts instead of this one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_format(self: Arc<Self>, format: FormatVersion) -> Arc<Self> {
+        if format.supports(Feature::Flags) {
+            return self;
+        }
+        let mut files = without_flag_rules(&self.files).unwrap_or_else(|| self.files.clone());
+        for (_, bytes) in files.iter_mut().filter(|(path, _)| path.starts_with(SCAN_FOLDER)) {
+            if let Ok(text) = std::str::from_utf8(bytes) {
+                *bytes = text.replace(LATER_SCAN_EXAMPLE, "").into();
+            }
+        }
+        if files == self.files { self } else { Self::load(files).map_or(self, Arc::new) }
     }
 
     /// The rules.
@@ -320,7 +341,7 @@ impl Kernel {
         &self,
         policies: impl Into<Arc<Policies>>,
     ) -> Result<Hash, ServiceError> {
-        let policies = policies.into();
+        let policies = policies.into().for_format(self.format().await?);
         let version = self.exclusive("policies", self.keep_and_log(&policies)).await?;
         let digest = policies.digest();
         self.put_in_force(policies, version);
@@ -331,8 +352,10 @@ impl Kernel {
     async fn keep_and_log(&self, policies: &Policies) -> Result<u64, ServiceError> {
         let (in_force, version) = self.ledger.policy().await?.unwrap_or_default();
         self.require_continued(policies, in_force).await?;
-        for gap in gaps(&policies.engine, &policies.clauses) {
-            tracing::warn!("{gap}");
+        if self.format().await?.supports(Feature::Flags) {
+            gaps(&policies.engine, &policies.clauses)
+                .iter()
+                .for_each(|gap| tracing::warn!("{gap}"));
         }
         let files: Vec<(Hash, &[u8])> =
             policies.files.iter().map(|(_, bytes)| (Hash::of(bytes), bytes.as_slice())).collect();

@@ -3,11 +3,13 @@
 //! The subject of a submission's records is the ID of the key that also encrypts its reviews and decisions. Like those, they
 //! outlive an erasure, so they must hold no content.
 
+use attestry_log::Stopped;
 use attestry_platform::limits::CUSTODY_EVENTS_MAX;
 use attestry_proof::{
-    cose::{ContentType, Subject},
+    cose::{ContentType, SignedStatement, Subject},
+    format::Feature,
     key::Thumbprint,
-    payload::fields::Salt,
+    payload::{Announcement, Payload, fields::Salt, status::Status},
     record::{Content, TypedRecord},
     size::{LeafIndex, TreeSize},
 };
@@ -33,6 +35,62 @@ impl Kernel {
         let id = subject_of(submission);
         let bytes = TypedRecord::new(Salt(self.random()), id, submission, content).to_bytes();
         self.sealed_entry(Subject::Submission(id), id, &bytes, changes).await
+    }
+
+    /// Publishes a status. If the format version can only approximate it, a record of the exact one is logged with it.
+    /// Returns false if the log already has a status of the same bytes.
+    pub(crate) async fn log_status(
+        &self,
+        issued_at: i64,
+        status: Announcement<Status>,
+        changes: Changes,
+    ) -> Result<bool, ServiceError> {
+        let (submission, exact) = (status.body().subject.0, Payload::from(status));
+        let about = (ContentType::Status, Subject::Submission(submission));
+        let mut entries = vec![self.own_entry(issued_at, about, &exact, changes).await?];
+        if self.format().await?.admit(&exact).is_err() {
+            if self.ledger.find_statement(issued_at, entries[0].leaf_hash).await?.is_some() {
+                return Ok(false);
+            }
+            let record =
+                self.typed_record(Some(submission), Content::statement(&exact), (vec![], vec![]));
+            entries.insert(0, Box::pin(record).await?);
+        }
+        let logged = self.log.append_all(entries).await?.pop();
+        Ok(logged.ok_or(attestry_log::LogError::from(Stopped::Sequencer))?.appended)
+    }
+
+    /// What a published status stands for: the one in its record, if it has one.
+    pub(crate) async fn exact_status(
+        &self,
+        published: Announcement<Status>,
+    ) -> Result<Announcement<Status>, ServiceError> {
+        let format = self.format().await?;
+        // After a raise, exact statuses are published again.
+        if format.supports(Feature::Recall) {
+            return Ok(published);
+        }
+        let records = Box::pin(self.open_records(published.body().subject.0)).await?;
+        let public = Payload::from(published.clone());
+        let mut recorded = records.iter().filter_map(|(_, record)| record.statement());
+        Ok(match recorded.find(|it| format.fit(it.clone()) == public) {
+            Some(Payload::Status(exact)) => exact,
+            _ => published,
+        })
+    }
+
+    /// The records about a submission, each with its position.
+    pub(crate) async fn open_records(
+        &self,
+        submission: Uuid,
+    ) -> Result<Vec<(LeafIndex, TypedRecord)>, ServiceError> {
+        let mut records = Vec::new();
+        for (entry, bytes) in self.records_about(submission, TreeSize(u64::MAX)).await? {
+            let statement = SignedStatement::parse_entry(&entry.entry)?;
+            let record = TypedRecord::read(&bytes, statement.header());
+            records.extend(record.map(|record| (entry.index, record)));
+        }
+        Ok(records)
     }
 
     /// The records about a submission in a log of this size, each with its payload.

@@ -8,6 +8,7 @@ use attestry_proof::{
         content_type::ContentType,
         statement::{SignedStatement, Subject},
     },
+    format::Feature,
     hash::Hash,
     key::Thumbprint,
     payload::{
@@ -276,6 +277,9 @@ impl RegistrationService {
             Box::pin(self.withdrawing_owner(key, submission)).await?
         } else {
             self.kernel.authorize(Some(key), Action::Attest, Thing::OwnSubmission(submission))?;
+            if let Some(lost) = key.replaces {
+                Box::pin(self.admit_replacement(lost, submission)).await?;
+            }
             key.key.thumbprint()
         };
         self.check_answers(key, payload)?;
@@ -311,6 +315,23 @@ impl RegistrationService {
                 .extend(Box::pin(self.releases.notices_of_narrowing(submission, purposes)).await?);
         }
         Ok((vec![owned], effects))
+    }
+
+    /// Refuses an attestation about work from before a key was lost, unless the format version allows that.
+    async fn admit_replacement(
+        &self,
+        lost: Thumbprint,
+        submission: Uuid,
+    ) -> Result<(), ServiceError> {
+        let Err(unsupported) = self.kernel.format().await?.require(Feature::ReplacementAttests)
+        else {
+            return Ok(());
+        };
+        let ended = self.kernel.key(lost).await?.revoked;
+        match self.kernel.ledger.submission(submission).await? {
+            Some(record) if ended.is_none_or(|at| record.opened < at) => Err(unsupported.into()),
+            _ => Ok(()),
+        }
     }
 
     /// What a statement takes the place of must be a statement of its kind about the submission.

@@ -136,6 +136,7 @@ impl ReleasesService {
         for (word, stored) in released.iter().zip(self.kernel.ledger.payloads(&indices).await?) {
             let Some((_, StoredPayload::Public(bytes))) = stored else { continue };
             let Payload::Status(said) = Payload::parse(&bytes, false)? else { continue };
+            let said = self.kernel.exact_status(said).await?;
             let mut all =
                 self.kernel.ledger.uses().releases_with(word.submission, RELEASES_MAX).await?;
             all.retain(|release| release.program == program && release.index < word.index);

@@ -23,9 +23,14 @@ impl Formats for SqlLedger {
 
     fn set_format_version(&self, version: FormatVersion) -> Answer<'_, ()> {
         const SET: &str = "UPDATE log_format SET version = ?1 WHERE version < ?1 OR NOT EXISTS (SELECT 1 FROM entries)";
+        // A later version may be able to publish a status more exactly.
+        const RECHECK: &str = "INSERT INTO status_checks (submission) SELECT submission FROM uncleared_members
+            UNION SELECT submission FROM erasures WHERE submission IN (SELECT submission FROM release_members)
+            UNION SELECT submission FROM case_submissions WHERE submission IN (SELECT submission FROM release_members)";
         async move {
             let mut transaction = self.writer.begin().await?;
             db::query(SET).bind(i64::from(version.0)).execute(&mut *transaction).await?;
+            db::query(RECHECK).execute(&mut *transaction).await?;
             Ok(transaction.commit().await?)
         }
         .boxed()

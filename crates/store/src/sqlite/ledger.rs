@@ -19,8 +19,9 @@ const READERS: u32 = 4;
 /// The file of spent tokens.
 const TOKENS_FILE: &str = "tokens.db";
 
-/// The last step of the releases of format version 2 and earlier.
-const LAST_STEP_OF_VERSION_2: i64 = 37;
+/// The last step of each release before format version 3, with the statement that notes its version.
+const EARLIER_RELEASES: [(i64, &str); 2] =
+    [(26, "PRAGMA user_version = 1"), (37, "PRAGMA user_version = 2")];
 
 async fn has_table(pool: &SqlitePool, name: &str) -> Result<bool, sqlx::Error> {
     let query = sqlx::query_scalar("SELECT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = ?)");
@@ -46,8 +47,11 @@ async fn upgrade(writer: &SqlitePool) -> Result<(), StoreError> {
             return Err(sqlx::Error::InvalidArgument(reason.to_owned()).into());
         }
         // The steps erase this difference, and an upgrade may be interrupted between any two of them.
-        if last <= LAST_STEP_OF_VERSION_2 {
-            sqlx::query("PRAGMA user_version = 2").execute(writer).await?;
+        let noted: i64 = sqlx::query_scalar("PRAGMA user_version").fetch_one(writer).await?;
+        if let Some((_, note)) = EARLIER_RELEASES.into_iter().find(|(step, _)| last <= *step)
+            && noted == 0
+        {
+            sqlx::query(note).execute(writer).await?;
         }
     }
     Ok(steps.run(writer).await?)

@@ -2,7 +2,8 @@
 
 use attestry_api::{
     intake::submissions::{
-        CustodyInfo, ManifestInfo, ManifestRequest, ProfileInfo, SubmissionInfo, UNANSWERED_HEADER,
+        CustodyInfo, ManifestInfo, ManifestRequest, ProfileInfo, RecordInfo, SubmissionInfo,
+        UNANSWERED_HEADER,
     },
     problem::Problem,
 };
@@ -38,6 +39,7 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(list))
         .routes(routes!(show))
         .routes(routes!(custody))
+        .routes(routes!(records))
         .routes(routes!(envelope))
         .routes(routes!(profile))
         .routes(routes!(stage_payload))
@@ -144,6 +146,34 @@ async fn custody(
     let (id, from) = (submission_id(&id)?, LeafIndex(page.from));
     let events = app.service.custody(&caller.key, id, from, &stated).await?;
     Ok(Json(events.into_iter().map(CustodyInfo::from).collect()))
+}
+
+/// List the typed records about a submission: entries that the tools of the log's format version pass over. The list
+/// is empty unless the caller is a legal officer or an auditor.
+#[utoipa::path(
+    get, path = "/api/v1/submissions/{id}/records", operation_id = "submission_records", tag = "Submissions",
+    params(("id" = Uuid, Path, description = "Submission"), PurposeQuery),
+    responses(
+        (status = 200, body = Vec<RecordInfo>, description = "Oldest first"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
+    ),
+    security(("request-token" = []))
+)]
+async fn records(
+    State(app): App,
+    Path(id): Path<String>,
+    Query(purpose): Query<PurposeQuery>,
+    caller: Caller,
+) -> Result<Json<Vec<RecordInfo>>, Problem> {
+    let stated = purpose.stated(&caller)?;
+    let records = app.service.typed_records(&caller.key, submission_id(&id)?, &stated).await?;
+    let records = records.into_iter().map(|it| RecordInfo {
+        index: it.index.0,
+        logged_at: it.logged_at.to_string(),
+        summary: it.summary.into_iter().map(|(label, value)| (label.to_owned(), value)).collect(),
+    });
+    Ok(Json(records.collect()))
 }
 
 /// Get the envelope of the latest attestation without its answers, for drafting a withdrawal. It is

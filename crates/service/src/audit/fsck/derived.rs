@@ -219,12 +219,12 @@ impl Check<'_> {
         let mut recorded = self.recorded.remove(&submission).unwrap_or_default();
         let read = self.said_about(submission, |said| {
             while let Some((_, payload)) = recorded.pop_front_if(|(index, _)| *index < said.index) {
-                standing.take_decision(&payload);
+                standing.take_recorded(&payload);
             }
             standing.take(said.index, said.issuer, &said.payload);
         });
         let is_whole = read.await?;
-        recorded.iter().for_each(|(_, payload)| standing.take_decision(payload));
+        recorded.iter().for_each(|(_, payload)| standing.take_recorded(payload));
         Ok(is_whole.then_some(standing))
     }
 

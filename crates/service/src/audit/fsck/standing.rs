@@ -29,6 +29,8 @@ pub(super) struct Standing {
     scan_index: Option<i64>,
     cleared: PurposeSet,
     published: Option<(SubmissionStatus, PurposeSet)>,
+    /// From a typed record: what the next published status stands for.
+    recorded_status: Option<SubmissionStatus>,
 }
 
 impl Standing {
@@ -70,14 +72,22 @@ impl Standing {
             Payload::Clearance(_) => self.take_decision(payload),
             Payload::Status(said) => {
                 let Status { status, purposes, .. } = said.body();
-                self.published = Some((*status, purposes.iter().copied().collect()));
+                let status = self.recorded_status.take().unwrap_or(*status);
+                self.published = Some((status, purposes.iter().copied().collect()));
             }
             _ => {}
         }
     }
 
-    /// Takes the next clearance decision, which may come from a typed record.
-    pub fn take_decision(&mut self, payload: &Payload) {
+    /// Takes the next statement that is in a typed record.
+    pub fn take_recorded(&mut self, payload: &Payload) {
+        match payload {
+            Payload::Status(exact) => self.recorded_status = Some(exact.body().status),
+            _ => self.take_decision(payload),
+        }
+    }
+
+    fn take_decision(&mut self, payload: &Payload) {
         if let Payload::Clearance(decision) = payload
             && !self.withdrawn
         {

@@ -28,9 +28,13 @@ impl RegistrationService {
     ) -> Result<Interview, ServiceError> {
         let policies = self.kernel.policies();
         let further = policies.questions().of(&caller.program);
-        Interview::new(policies.clauses(), DEFAULT_LOCALE, &further).map_err(|error| {
-            ServiceError::Malformed { what: "the policy bundle", reason: error.to_string() }
-        })
+        let format = self.kernel.known_format();
+        Interview::for_format(policies.clauses(), DEFAULT_LOCALE, &further, format).map_err(
+            |error| ServiceError::Malformed {
+                what: "the policy bundle",
+                reason: error.to_string(),
+            },
+        )
     }
 
     /// The caller's answers in earlier submissions that they may read and have not withdrawn.

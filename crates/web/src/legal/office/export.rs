@@ -59,7 +59,10 @@ pub(super) async fn send(
         note: None,
         session: session_method(caller.session.as_ref()),
     };
-    let pack = Box::pin(app.service.combined_pack(&caller.key, scope, request, &stated)).await?;
+    let format = typed.filled("format_version").map(str::parse).transpose();
+    let format = format.map_err(|reason: String| Problem::malformed(reason))?;
+    let pack = app.service.combined_pack_in(format, &caller.key, scope, request, &stated);
+    let pack = Box::pin(pack).await?;
     let name = HeaderValue::try_from(format!("attachment; filename=\"{}\"", pack.file_name()))
         .map_err(|_| Problem::malformed("no file name can be derived for the pack"))?;
     let headers = [

@@ -118,6 +118,8 @@ struct StepPage<'a> {
 struct Asked {
     told: CaseTold,
     action: CaseAction,
+    /// Whether the log's format version can record when a counter-notice arrived.
+    records_arrival: bool,
 }
 
 impl Asked {
@@ -129,7 +131,9 @@ impl Asked {
             let cause = Cause::CaseMovedOn { case: id, state: told.record.state.to_string() };
             Problem::not_found("this step is no longer available").because(cause)
         })?;
-        Ok(Self { told, action })
+        let format = app.service.format_version().await?;
+        let records_arrival = format.supports(attestry_proof::format::Feature::ArrivalDate);
+        Ok(Self { told, action, records_arrival })
     }
 
     fn needs(&self, need: Need) -> bool {
@@ -140,8 +144,8 @@ impl Asked {
         self.action.routine.iter().chain([&self.action.step])
     }
 
-    fn is_counter_notice(&self) -> bool {
-        self.action.step.to == CaseState::Countered
+    fn asks_for_arrival(&self) -> bool {
+        self.records_arrival && self.action.step.to == CaseState::Countered
     }
 
     fn page<'a>(
@@ -179,7 +183,7 @@ impl Asked {
             concerned: names_concerned(&self.action).then(|| lines.join("\n")),
             must_prove: proofs.into_iter().any(|need| self.needs(need)),
             evidence: typed.get("evidence"),
-            arrived: self.is_counter_notice().then_some(arrived),
+            arrived: self.asks_for_arrival().then_some(arrived),
             conditions: FOUND_OUT
                 .iter()
                 .filter(|(need, _)| self.needs(*need))
@@ -229,7 +233,7 @@ impl Asked {
             self.require_complete(&last)?;
         }
         let mut last = drafted(app, key, last)?;
-        if self.is_counter_notice() {
+        if self.asks_for_arrival() {
             let day: Date = read("arrived", typed.get("arrived").trim())?;
             app.service.check_arrival(&self.told, day)?;
             last = last.with_arrival(day).map_err(Problem::invalid_payload)?;

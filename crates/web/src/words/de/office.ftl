@@ -144,6 +144,7 @@ pack-logged = Der Export wird protokolliert; ein großes Paket kann einige Minut
 pack-for-person = Diese Person, als Antwort auf ein Auskunftsersuchen (Art. 15 DSGVO)
 pack-for-missing = Wählen Sie, für wen das Prüfpaket bestimmt ist.
 pack-with-natives = Originaldateien beifügen
+pack-fuller = Auch frühere Fassungen der Arbeit und Text für Review-Plattformen beifügen. Der Empfänger braucht dann Werkzeuge der Formatversion { $version }.
 pack-go = Prüfpaket exportieren
 pack-natives = Mit Originaldateien exportieren
 access-title = Zweck des Zugriffs angeben

@@ -144,6 +144,7 @@ pack-logged = The export is logged, and a large pack can take a few minutes.
 pack-for-person = This person, in answer to an access request (GDPR Art. 15)
 pack-for-missing = Select who the audit pack is for.
 pack-with-natives = Include the native files
+pack-fuller = Also include earlier versions of the work, and text for review platforms. The recipient then needs tools of format version { $version }.
 pack-go = Export audit pack
 pack-natives = Export with native files
 access-title = State your purpose of access

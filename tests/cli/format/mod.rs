@@ -1,4 +1,8 @@
-//! Format versions: what a log writes below the latest, raising it, and reading what a later release wrote.
+//! Format versions: what a log writes below the latest, and raising it.
+
+mod first;
+mod frozen;
+mod later;
 
 use std::{fs, path::Path, process::Command};
 
@@ -6,34 +10,23 @@ use attestry::{
     app::Application,
     config::{Identity, Storage},
 };
-use attestry_proof::{
-    cose::{ContentType, Header, Subject, UnsignedStatement, statement::Algorithm},
-    hash::{Hash, leaf_hash},
-    payload::JSON_SCHEMA,
-    size::LeafIndex,
-};
+use attestry_proof::size::LeafIndex;
 use attestry_service::Service;
-use attestry_store::ledger::{Candidate, StoredPayload};
 use serde_json::{Value, json};
 use sqlx::{Connection as _, SqliteConnection};
 use uuid::Uuid;
 
+use self::frozen::{pack_faults, rejected, release_faults};
 use crate::cli::{
     export::{export, files},
-    releases::{Released, python},
     review::{accept, reviewed_program_with},
     scene::{Scene, answers},
-    support::{DONE, REFUSED, Run, USAGE, attestry, text},
+    support::{DONE, REFUSED, Run, attestry, text},
     takedown::until,
 };
 
 const COMPAT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/compat");
 const RAISE: &str = "attestry format --raise 3";
-
-fn frozen(version: u32) -> Value {
-    serde_json::from_slice(&fs::read(format!("{COMPAT}/schemas/payloads-{version}.json")).unwrap())
-        .unwrap()
-}
 
 /// Runs `work` on a stopped service's data.
 fn opened<T>(data: &Path, work: impl AsyncFnOnce(&Service) -> T) -> T {
@@ -60,23 +53,6 @@ fn payloads(data: &Path) -> Vec<Value> {
         }
         payloads
     })
-}
-
-/// The types of the payloads that the frozen schema of a version rejects. Its tools pass over typed records.
-fn rejected(payloads: &[Value], version: u32) -> Vec<&str> {
-    let payloads = Vec::from_iter(payloads.iter().filter(|it| it["type"] != "record"));
-    let types = payloads
-        .iter()
-        .map(|it| json!({ "$ref": format!("#/$defs/{}", it["type"].as_str().unwrap()) }));
-    let schema = json!({ "$defs": frozen(version)["$defs"], "prefixItems": Vec::from_iter(types) });
-    let directory = tempfile::tempdir().unwrap();
-    let [schema_file, payload_file] =
-        ["schema", "payloads"].map(|name| directory.path().join(name));
-    fs::write(&schema_file, schema.to_string()).unwrap();
-    fs::write(&payload_file, json!(payloads).to_string()).unwrap();
-    let report = python("schema.py", &[&schema_file, &payload_file]);
-    let position = |line: &str| line[2..line.find(']').unwrap()].parse::<usize>().unwrap();
-    report.lines().map(|line| payloads[position(line)]["type"].as_str().unwrap()).collect()
 }
 
 fn on_host(data: &Path, command: &[&str]) -> Run {
@@ -108,27 +84,6 @@ fn load_file_columns(pack: &str) -> usize {
 }
 
 #[test]
-fn the_payload_types_are_those_of_the_latest_frozen_schema() {
-    fn without_prose(schema: &mut Value) {
-        match schema {
-            Value::Object(members) => {
-                members.retain(|name, value| name != "description" || !value.is_string());
-                members.values_mut().for_each(without_prose);
-            }
-            Value::Array(elements) => elements.iter_mut().for_each(without_prose),
-            _ => {}
-        }
-    }
-    let (mut current, mut released) = (serde_json::from_str(JSON_SCHEMA).unwrap(), frozen(3));
-    without_prose(&mut current);
-    without_prose(&mut released);
-    assert!(
-        current == released,
-        "the tools of format version 3 reject a changed payload; use a typed record"
-    );
-}
-
-#[test]
 fn a_log_writes_only_what_its_version_defines_until_the_operator_raises_it() {
     let scene = reviewed_program_with(&["--format-version", "2"]);
     assert_eq!(scene.get_json("/api/v1/log")["format_version"], 2);
@@ -156,6 +111,8 @@ fn a_log_writes_only_what_its_version_defines_until_the_operator_raises_it() {
     let combined = scene.at("combined.zip");
     scene.run("lena", &["export", "--release", "1", "--natives", "--out", &combined]).exits(DONE);
     assert_eq!(load_file_columns(&combined), 13);
+    assert_eq!([&plain, &asked, &combined].map(|pack| pack_faults(pack)), [""; 3]);
+    assert_eq!(release_faults(&scene.path("release")), "");
 
     // The flag still blocks, by a decision that is in a typed record.
     fs::write(
@@ -233,7 +190,7 @@ fn a_log_writes_only_what_its_version_defines_until_the_operator_raises_it() {
 
 #[test]
 fn an_upgrade_keeps_the_version_of_the_release_that_last_served_the_log() {
-    for (release, version) in [("3f05c2b", 2), ("0cb4d98", 2), ("3922034", 3)] {
+    for (release, version) in [("3f05c2b", 1), ("0cb4d98", 2), ("3922034", 3)] {
         let directory = tempfile::tempdir().unwrap();
         let archive = format!("{COMPAT}/{release}/data.tar.gz");
         let mut unpack = Command::new("tar");
@@ -274,84 +231,4 @@ fn data_of_a_later_release_is_refused_and_left_unchanged() {
         );
         assert!(fs::read(&ledger).unwrap() == before, "{change}");
     }
-}
-
-/// A withdrawn status with more members, as a later release might write it.
-fn later_status(service: &Service, id: &str, more: &Value) -> Candidate {
-    let body = json!({ "subject": id, "status": "withdrawn", "purposes": [], "effective_at": "2026-03-01T00:00:00Z" });
-    let mut payload = json!({ "schema": 1, "type": "status", "body": body });
-    payload.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    let (bytes, log) = (payload.to_string().into_bytes(), service.log());
-    let (signer, subject) = (&log.signers().service, Subject::Submission(id.parse().unwrap()));
-    let (issuer, issued_at, content_type) =
-        (signer.public_key().thumbprint(), service.now(), ContentType::Status);
-    let audience = log.origin().to_owned();
-    let header =
-        Header { algorithm: Algorithm::EdDsa, issuer, subject, audience, issued_at, content_type };
-    let unsigned = UnsignedStatement::new(header, Hash::of(&bytes)).unwrap();
-    let signature = signer.sign(&unsigned.to_be_signed()).unwrap();
-    let statement = unsigned.attach(signature);
-    Candidate {
-        entry: statement.entry_bytes(),
-        leaf_hash: statement.leaf_hash(),
-        issued_at,
-        subject,
-        issuer,
-        content_type: content_type.as_str(),
-        payload_digest: Hash::of(&bytes),
-        payload: StoredPayload::Public(bytes),
-        preconditions: Vec::new(),
-        effects: Vec::new(),
-    }
-}
-
-fn with_later_content_type(mut candidate: Candidate) -> Candidate {
-    let at = candidate.entry.windows(11).position(|it| it == b"status+json").unwrap();
-    candidate.entry[at..at + 6].copy_from_slice(b"future");
-    let content_type = "application/vnd.attestry.future+json";
-    Candidate { leaf_hash: leaf_hash(&candidate.entry), content_type, ..candidate }
-}
-
-#[test]
-fn recalls_are_carried_out_beside_an_entry_that_needs_a_later_release() {
-    let Released { scene, ids: [unclear, recalled] } = Released::taken_along();
-    let scene = scene.restarted_after(|data| {
-        opened(data, async |service| {
-            let other = later_status(service, &Uuid::from_u128(7).to_string(), &json!({}));
-            for candidate in [
-                later_status(
-                    service,
-                    &unclear,
-                    &json!({ "unless": "held", "critical": ["unless"] }),
-                ),
-                with_later_content_type(other),
-                later_status(service, &recalled, &json!({ "remark": "optional" })),
-            ] {
-                service.log().append(candidate).await.unwrap();
-            }
-        });
-    });
-    let (state, release) = (scene.at("log.state"), scene.at("release"));
-    let synced = scene
-        .run("lab", &["sync", "--state", &state])
-        .exits(REFUSED)
-        .says("update Attestry")
-        .json();
-    assert_eq!(
-        (&synced["recalled"], &synced["suspended"]),
-        (&json!([recalled]), &json!([unclear]))
-    );
-    let verified =
-        attestry(&["verify", &release, "--trust", &scene.at("trust.policy"), "--status", &state]);
-    verified.exits(USAGE).says("update Attestry");
-    fails_with(&scene.run("lab", &["purge", &release, "--state", &state]), "update Attestry");
-    let is_kept = |id: &str| scene.path("release/submissions").join(id).exists();
-    assert!(is_kept(&unclear) && !is_kept(&recalled) && !scene.path("release.purge").exists());
-    let monitored = scene
-        .run("lab", &["monitor", "--once", "--state", &scene.at("monitor.state")])
-        .exits(REFUSED)
-        .json();
-    let problems =
-        monitored["findings"].as_array().unwrap().iter().filter(|it| it["severity"] == "problem");
-    assert_eq!(Vec::from_iter(problems.map(|it| &it["kind"])), ["unknown-format"; 2]);
 }

@@ -1,0 +1,113 @@
+//! A log of format version 1, whose statuses cannot recall and whose decisions have no flags.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use super::{
+    await_state, fails_with,
+    frozen::{pack_faults, rejected},
+    on_host, payloads,
+};
+use crate::cli::{
+    export::export,
+    review::{accept, reviewed_program_with},
+    scene::{Scene, answers},
+    support::{DONE, REFUSED},
+    takedown::until,
+};
+
+fn cleared(scene: &Scene) -> String {
+    let id = scene.submission_of("cara");
+    fs::remove_dir_all(scene.path("cara")).unwrap();
+    accept(scene, "rosa", &id);
+    await_state(scene, &id, "cleared");
+    id
+}
+
+/// Waits until the log alone says that these are recalled and suspended.
+fn await_sync(scene: &Scene, recalled: &[&str], suspended: &[&str]) {
+    let sorted = |ids: &[&str]| json!(std::collections::BTreeSet::from_iter(ids));
+    until("the statuses", || {
+        let sync = ["sync", "--state", &scene.at("log.state"), "--purpose", "evaluation"];
+        let synced = scene.run("lab", &sync).exits(DONE).json();
+        (synced["recalled"] == sorted(recalled) && synced["suspended"] == sorted(suspended))
+            .then_some(())
+    });
+}
+
+fn purge(scene: &Scene) -> Value {
+    scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json()["removed"].clone()
+}
+
+#[test]
+fn a_recall_is_carried_out_and_held_work_is_kept_although_a_status_can_say_neither() {
+    let scene = reviewed_program_with(&["--format-version", "1"]);
+    for (role, name) in [("admin", "eve"), ("legal", "lena"), ("consumer", "lab")] {
+        scene.join("pilot", role, name);
+    }
+    let [narrowed, held] = [cleared(&scene), cleared(&scene)];
+    let create = ["release", "create", "pilot", "--purpose", "evaluation", "--version", "1"];
+    scene.run("eve", &create).exits(DONE);
+    scene.run("lab", &["release", "export", "pilot", "1", &scene.at("release")]).exits(DONE);
+
+    let matter = ["--matter", "A v. B", "--authority", "A letter.", "--yes"];
+    let place = ["hold", "place", "--program", "pilot", "--submission", &held];
+    let placed = scene.run("lena", &[&place[..], &matter].concat()).exits(DONE).json();
+    scene.run("cara", &["withdraw", &held, "--yes"]).exits(DONE);
+    scene.run("cara", &["withdraw", &narrowed, "--purpose", "evaluation", "--yes"]).exits(DONE);
+    await_sync(&scene, &[], &[&narrowed, &held]);
+    assert_eq!(purge(&scene), json!([narrowed]));
+    assert!(scene.path("release/submissions").join(&held).exists());
+    assert_eq!(pack_faults(&export(&scene, &held, "held.zip", &["--natives"])), "");
+
+    let records = |member| {
+        let custody = ["custody", &held, "--purpose", "legal"];
+        scene.run(member, &custody).exits(DONE).json()["records"].to_string()
+    };
+    assert!(records("lena").contains(r#"["Status","withdrawn"]"#));
+    assert_eq!([records("cara"), records("rosa")], ["null"; 2]);
+
+    let scene = scene.restarted_after(|data| {
+        assert_eq!(rejected(&payloads(data), 1), [""; 0]);
+        on_host(data, &["fsck"]).exits(DONE);
+        on_host(data, &["format", "--raise", "2", "--yes"]).exits(DONE);
+    });
+    await_sync(&scene, &[&narrowed], &[&held]);
+    assert_eq!(purge(&scene), json!([]));
+    let hold = placed["hold"].as_str().unwrap();
+    scene.run("lena", &["hold", "release", hold, "--reason", "Settled.", "--yes"]).exits(DONE);
+    await_sync(&scene, &[&narrowed, &held], &[]);
+    assert_eq!(purge(&scene), json!([held]));
+    let (directory, _) = scene.killed();
+    let data = directory.path().join("log");
+    let written = payloads(&data);
+    assert_eq!((rejected(&written, 2).len(), rejected(&written, 1)[0]), (0, "status"));
+    on_host(&data, &["fsck"]).exits(DONE);
+}
+
+#[test]
+fn a_flag_blocks_clearance_and_cannot_be_waived_until_a_restore_raises_the_version() {
+    let scene = reviewed_program_with(&["--format-version", "1"]);
+    scene.join("pilot", "legal", "lena");
+    let id = cleared(&scene);
+    let adverse = answers().replace("mnpi = \"none\"", "mnpi = { present = \"A merger.\" }");
+    fs::write(scene.path("said.toml"), adverse).unwrap();
+    scene.amend("cara", &id, "flagged").exits(DONE);
+    accept(&scene, "rosa", &id);
+    scene.run("rosa", &["clear", &id]).exits(REFUSED);
+    scene.run("lena", &["policy", "replay", &id]).exits(DONE);
+    let waive = ["waive", &id, "--flag", "inside-information=It is public now.", "--yes"];
+    fails_with(&scene.run("lena", &waive), "attestry format --raise 2");
+
+    let (directory, _) = scene.killed();
+    let data = directory.path().join("log");
+    assert_eq!(rejected(&payloads(&data), 1), [""; 0]);
+    let guard = attestry::config::Storage::new(data.clone(), None).guard;
+    fs::remove_dir_all(guard).unwrap();
+    fails_with(&on_host(&data, &["restore"]), "raises the format version from 1 to 2");
+    let restored = on_host(&data, &["restore", "--successor", "next.test", "--yes"]).exits(DONE);
+    assert_eq!(restored.json()["applied"]["raised_format"], 2);
+    assert_eq!(on_host(&data, &["format"]).exits(DONE).json()["format_version"], 2);
+    on_host(&data, &["fsck"]).exits(DONE);
+}
