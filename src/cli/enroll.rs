@@ -25,7 +25,7 @@ pub struct Arguments {
     #[arg(long, value_name = "URL", requires = "code", conflicts_with = "link")]
     server: Option<String>,
     /// Invitation code.
-    #[arg(long, requires = "server")]
+    #[arg(long, requires = "server", allow_hyphen_values = true)]
     code: Option<String>,
     /// Trust policy of the log, if you have one. Default: pin the log that responds.
     #[arg(long, value_name = "FILE")]

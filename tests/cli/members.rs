@@ -40,6 +40,9 @@ fn an_invitation_is_used_as_a_link_or_as_a_code() {
     let key = scene.key("reviewer");
     attestry(&["key", "new", "--out", &key]).exits(DONE);
     let code = invited["code"].as_str().unwrap();
+    // One code in 64 begins with a hyphen, and must reach the service.
+    let other = format!("-{}", code[1..].chars().rev().collect::<String>());
+    attestry(&["enroll", "--server", &url, "--code", &other, "--key", &key]).exits(REFUSED);
     let enrolled = attestry(&["--json", "enroll", "--server", &url, "--code", code, "--key", &key]);
     let enrolled = enrolled.exits(DONE).json();
     assert_eq!(enrolled["key"]["roles"], serde_json::json!(["reviewer", "legal"]));

@@ -8,6 +8,7 @@ on a log that the current program creates.
 import json
 import os
 import re
+import shutil
 import tempfile
 import zipfile
 from contextlib import chdir
@@ -134,6 +135,7 @@ def recall_from_a_new_release(withdrawn):
 
 def recall_from_the_earlier_release(submission):
     """A release that was downloaded before the upgrade goes on working with the released tools."""
+    shutil.copytree("earlier", "earlier-by-new")
     by(OLD, "cara", "withdraw", submission, "--purpose", "evaluation", "--yes")
 
     def is_recalled():
@@ -141,8 +143,9 @@ def recall_from_the_earlier_release(submission):
         return not Path("earlier/submissions", submission).exists()
 
     until("the recall", is_recalled)
-    # The other member has been amended since.
     verify("earlier")
+    assert by(NEW, "lab", "purge", "earlier-by-new")["removed"] == [submission]
+    verify("earlier-by-new")
     assert in_python("result = attestry.verify_dir('earlier', 'admin.pem.log')")
 
 

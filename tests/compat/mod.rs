@@ -5,6 +5,7 @@
 #[macro_use]
 mod names;
 mod second;
+mod third;
 
 use std::{net::SocketAddr, sync::Arc};
 

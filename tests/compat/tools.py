@@ -58,7 +58,8 @@ def sign_in(member):
 
 def in_python(code):
     """Runs this with the released Python package, and returns its `result`."""
-    code = f"import attestry, json\nassert attestry.__file__.startswith({str(RELEASED)!r})\n{code}\nprint(json.dumps(result))"
+    imported = f"import attestry, json\nassert attestry.__file__.startswith({str(RELEASED)!r})"
+    code = f"{imported}\n{code}\nprint(json.dumps(result))"
     environment = {**os.environ, "PYTHONPATH": str(RELEASED / "python")}
     done = subprocess.run(
         [sys.executable, "-Bc", code], env=environment, capture_output=True, text=True, timeout=PATIENCE_S

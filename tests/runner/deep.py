@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from . import packages, released, tools
+from . import packages, released, semver, tools
 from .checks import Checks, skipping
-from .paths import NAMES_MANIFEST, PROGRAM, TARGET
+from .paths import CORES, NAMES_MANIFEST, PROGRAM, TARGET
 from .steps import Context, Step, command
 
 CARGO_DENY_VERSION = "0.20.2"
@@ -142,6 +142,10 @@ def _released_tools(checks: Checks) -> list[Step]:
     return steps
 
 
+def _semver(checks: Checks) -> list[Step]:
+    return [Step("cargo-semver-checks", semver.check, checks.setup, slots=CORES)]
+
+
 def _soak(checks: Checks) -> list[Step]:
     # The overload opens 3,000 connections.
     script = 'ulimit -n 8192 && exec "$0" bench soak'
@@ -160,5 +164,6 @@ GROUPS = {
     "dependencies": Group("cargo-deny, cargo-machete, and Clippy on the benchmarks", _dependencies),
     "install": Group("installs from a package and from git", _install),
     "released-tools": Group("builds released commits, and runs them against this service", _released_tools),
+    "semver": Group("compares the libraries' interfaces with the last release's", _semver),
     "soak": Group("twenty minutes of load, then an overload", _soak),
 }

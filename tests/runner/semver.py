@@ -1,14 +1,17 @@
 """Compares the libraries' public interfaces with the last release's, using cargo-semver-checks."""
 
+import re
 import shutil
+import subprocess
 from pathlib import Path
 
 from . import released, tools
 from .paths import ROOT
-from .steps import Context
+from .steps import Context, Failure
 
 TOOL_VERSION = "0.51.0"
 BASELINE = "3922034"
+REVIEWED = ROOT / "tests/compat/semver-reviewed.txt"
 # One target directory for all crates. The tool would build the dependencies again for each.
 TARGET = released.BUILDS / "rustdoc"
 RUSTDOC = {
@@ -31,3 +34,27 @@ def describe(context: Context, source: Path, into: Path) -> Path:
 def baseline(context: Context) -> Path:
     kept = released.kept(BASELINE) / "rustdoc"
     return kept if kept.exists() else describe(context, released.check_out(context, BASELINE), kept)
+
+
+def findings(context: Context, tool: str, released_json: Path, current_json: Path) -> list[str]:
+    """What the tool reports about one library, without the places in the source."""
+    files = ("--baseline-rustdoc", released_json, "--current-rustdoc", current_json)
+    command = (tool, "semver-checks", *files, "--release-type", "minor", "--color", "never")
+    done = subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL)
+    context.log(f"{current_json.stem}\n{done.stdout}{done.stderr}")
+    lists = re.findall(r"^Failed in:\n((?:  .*\n)+)", done.stdout, re.MULTILINE)
+    found = [re.sub(r",? (previously )?in (file )?\S+$", "", line.strip()) for line in "".join(lists).splitlines()]
+    if done.returncode != 0 and not found:
+        raise Failure(f"cargo-semver-checks could not compare {current_json.stem}")
+    return found
+
+
+def check(context: Context) -> None:
+    tool = tools.cargo_tool(context, "cargo-semver-checks", TOOL_VERSION)
+    earlier, current = baseline(context), describe(context, ROOT, TARGET / "current")
+    found = {line for json in earlier.glob("*.json") for line in findings(context, tool, json, current / json.name)}
+    reviewed = {line for line in REVIEWED.read_text().splitlines() if line and not line.startswith("#")}
+    problems = [f"breaks {BASELINE}: {line}" for line in sorted(found - reviewed)]
+    problems += [f"no longer reported, so remove it from {REVIEWED.name}: {line}" for line in sorted(reviewed - found)]
+    if problems:
+        raise Failure("\n".join(problems))

@@ -33,6 +33,8 @@ pub enum Feature {
     Succession,
     /// A replacement key attests to a submission of the lost key.
     ReplacementAttests,
+    /// `files.jsonl`, `.gitattributes` and the further columns of `tasks.jsonl` in a release.
+    LoaderFiles,
     Inviter,
     RotationSignatures,
     Originals,
@@ -62,7 +64,8 @@ impl Feature {
             | Self::Recall
             | Self::ArrivalDate
             | Self::Succession
-            | Self::ReplacementAttests => FormatVersion(2),
+            | Self::ReplacementAttests
+            | Self::LoaderFiles => FormatVersion(2),
             _ => FormatVersion(3),
         }
     }
@@ -76,6 +79,7 @@ impl Feature {
             Self::ArrivalDate => "recording the day on which a counter-notice arrived",
             Self::Succession => "continuing the log under a new name",
             Self::ReplacementAttests => "amending work that a lost key submitted",
+            Self::LoaderFiles => "adding files for dataset loaders to a release",
             Self::Inviter => "naming the inviter of a key",
             Self::RotationSignatures => "a rotation that both keys sign",
             Self::Originals => "stating whether the original files were uploaded",

@@ -96,6 +96,12 @@ impl TypedRecord {
         [true, false].into_iter().find_map(|sealed| Payload::read(payload.as_bytes(), sealed).ok())
     }
 
+    /// The clearance decision about this submission that it holds, if any.
+    pub fn decision_about(&self, submission: Uuid) -> Option<Payload> {
+        let about = Some(Subject::Submission(submission));
+        self.statement().filter(|it| matches!(it, Payload::Clearance(_)) && it.subject() == about)
+    }
+
     pub fn summary(&self) -> Lines {
         match &self.body {
             Content::FormatRaised { from, to } => {

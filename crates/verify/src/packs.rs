@@ -17,7 +17,7 @@ use attestry_proof::pack::{
 };
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::fields::{Digest, SubmissionId};
-use attestry_proof::record::PACK_DIRECTORY;
+use attestry_proof::record::{PACK_DIRECTORY, TypedRecord};
 use attestry_proof::size::TreeSize;
 use attestry_timestamp::Certificate;
 use serde::Serialize;
@@ -40,6 +40,7 @@ pub struct GivenPack {
     consistency: Option<ConsistencyPath>,
     evidence: Result<Evidence, PackFault>,
     policies: BTreeMap<String, Vec<u8>>,
+    records: Vec<(u64, SignedStatement, TypedRecord)>,
     stamps: GivenStamps,
 }
 
@@ -209,6 +210,7 @@ impl GivenPack {
             consistency: entry(CONSISTENCY).and_then(ConsistencyPath::parse),
             evidence: read_evidence(entries, md5),
             policies: policies.collect(),
+            records: entries.iter().filter_map(|(path, bytes)| typed_record(path, bytes)).collect(),
             stamps: GivenStamps::of(entries),
         })
     }
@@ -229,6 +231,13 @@ impl GivenPack {
     #[must_use]
     pub const fn policies(&self) -> &BTreeMap<String, Vec<u8>> {
         &self.policies
+    }
+
+    /// Its typed records, each with its position and statement, unverified.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn records(&self) -> &[(u64, SignedStatement, TypedRecord)] {
+        &self.records
     }
 
     /// Adds files that a combined pack stores for this member: policies with their bytes, and natives with their MD5.
@@ -449,6 +458,14 @@ impl PackReport {
         self.withheld = count(PayloadState::Withheld);
         self.erased = count(PayloadState::Erased);
     }
+}
+
+/// The record in a file of a pack, if it has one.
+fn typed_record(path: &str, bytes: &[u8]) -> Option<(u64, SignedStatement, TypedRecord)> {
+    let at = path.strip_prefix(PACK_DIRECTORY)?.strip_suffix(".cose")?.parse().ok()?;
+    let (statement, attachments) = SignedStatement::parse(bytes).ok()?;
+    let record = TypedRecord::read(&attachments.payload?, statement.header())?;
+    Some((at, statement, record))
 }
 
 fn read_evidence(

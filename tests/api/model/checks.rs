@@ -202,7 +202,7 @@ impl World {
         Ok(())
     }
 
-    /// Typed records hold no content, survive holds and erasure, and are for officers only.
+    /// Typed records hold no content, survive holds and erasure, and never reach a consumer.
     pub async fn check_records(&mut self) {
         for it in &self.facts.submissions {
             let seat = self.facts.seat_of(it);
@@ -215,9 +215,11 @@ impl World {
             }
             let text = records.to_string();
             assert!(!it.files().into_iter().any(|file| text.contains(&digest(file).to_string())));
-            for other in [&seat.key, &office.reviewer, &office.consumer] {
-                let answer = read(other).await;
-                assert!(!answer.status.is_success() || answer.json() == serde_json::json!([]));
+            read(&office.consumer).await.status(404);
+            // Decisions about erased or quarantined work are withheld from its reviewer, as in the chain.
+            let answer = read(&office.reviewer).await;
+            if answer.status.is_success() && (it.is_erased || self.facts.is_locked(it)) {
+                assert!(!answer.json().to_string().contains("Clearance granted"));
             }
         }
     }

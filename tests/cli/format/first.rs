@@ -13,7 +13,7 @@ use crate::cli::{
     export::export,
     review::{accept, reviewed_program_with},
     scene::{Scene, answers},
-    support::{DONE, REFUSED},
+    support::{DONE, REFUSED, attestry},
     takedown::until,
 };
 
@@ -61,12 +61,8 @@ fn a_recall_is_carried_out_and_held_work_is_kept_although_a_status_can_say_neith
     assert!(scene.path("release/submissions").join(&held).exists());
     assert_eq!(pack_faults(&export(&scene, &held, "held.zip", &["--natives"])), "");
 
-    let records = |member| {
-        let custody = ["custody", &held, "--purpose", "legal"];
-        scene.run(member, &custody).exits(DONE).json()["records"].to_string()
-    };
-    assert!(records("lena").contains(r#"["Status","withdrawn"]"#));
-    assert_eq!([records("cara"), records("rosa")], ["null"; 2]);
+    let custody = scene.run("lena", &["custody", &held, "--purpose", "legal"]).exits(DONE).json();
+    assert!(custody["records"].to_string().contains(r#"["Status","withdrawn"]"#));
 
     let scene = scene.restarted_after(|data| {
         assert_eq!(rejected(&payloads(data), 1), [""; 0]);
@@ -96,7 +92,23 @@ fn a_flag_blocks_clearance_and_cannot_be_waived_until_a_restore_raises_the_versi
     scene.amend("cara", &id, "flagged").exits(DONE);
     accept(&scene, "rosa", &id);
     scene.run("rosa", &["clear", &id]).exits(REFUSED);
-    scene.run("lena", &["policy", "replay", &id]).exits(DONE);
+    for member in ["cara", "lena"] {
+        let replayed = scene.run(member, &["policy", "replay", &id]).exits(DONE).json();
+        let last = replayed["decisions"].as_array().unwrap().last().unwrap();
+        assert_eq!(
+            (&last["deciding"], &last["outcome"]),
+            (&json!(["no-adverse-answer"]), &json!("agrees"))
+        );
+        let custody = scene.run(member, &["custody", &id, "--purpose", "legal"]).exits(DONE).json();
+        assert_eq!(custody["records"].as_array().unwrap().last().unwrap()["index"], last["index"]);
+    }
+    // Its only decisions are in typed records.
+    let refused = scene.submission_of("cara");
+    accept(&scene, "rosa", &refused);
+    scene.run("rosa", &["clear", &refused]).exits(REFUSED);
+    let pack = export(&scene, &refused, "refused.zip", &[]);
+    let verified = attestry(&["--json", "verify", &pack, "--trust", &scene.trust()]).exits(DONE);
+    assert_eq!(verified.json()["packs"][0]["replay"], "agrees");
     let waive = ["waive", &id, "--flag", "inside-information=It is public now.", "--yes"];
     fails_with(&scene.run("lena", &waive), "attestry format --raise 2");
 

@@ -86,6 +86,8 @@ pub struct RecordInfo {
     pub logged_at: String,
     /// Its contents, as labels and values.
     pub summary: Vec<(String, String)>,
+    /// The exact text that its entry commits to.
+    pub payload: String,
 }
 
 /// Identifies the openings of a manifest.

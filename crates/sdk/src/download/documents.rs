@@ -9,11 +9,13 @@ use std::{
 
 use attestry_export::{
     card::Card,
-    croissant::{Listing, file_row, with_tasks},
+    croissant::{Listing, croissant, file_row, with_tasks},
     provenance::provenance,
 };
 use attestry_proof::{
-    cose::statement::MAX_STATEMENT_BYTES, format::FormatVersion, manifest::Manifest,
+    cose::statement::MAX_STATEMENT_BYTES,
+    format::{Feature, FormatVersion},
+    manifest::Manifest,
     release::MemberOpenings,
 };
 use attestry_verify::release::{
@@ -38,6 +40,9 @@ pub fn write(directory: &Path) -> io::Result<Card> {
 
 /// As [`write()`], for the verifiers of a format version.
 pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<Card> {
+    let has = |name: &str| directory.join(name).symlink_metadata().is_ok();
+    // A directory that earlier tools wrote stays readable for them.
+    let is_plain = !format.supports(Feature::LoaderFiles) && has(README) && !has(FILE_LIST);
     let mut card = Card::default();
     let mut statements = names(&directory.join(STATEMENTS))?;
     statements.sort_unstable();
@@ -61,7 +66,8 @@ pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<C
     let mut sums = BufWriter::new(recreate(&directory.join(SUMS))?);
     let mut openings = OpeningsLines::open(&directory.join(OPENINGS))?;
     let mut tasks = BufWriter::new(recreate(&directory.join(TASKS))?);
-    let mut files = BufWriter::new(recreate(&directory.join(FILE_LIST))?);
+    let files = (!is_plain).then(|| recreate(&directory.join(FILE_LIST)));
+    let mut files = files.transpose()?.map(BufWriter::new);
     let (mut line, mut order) = (Vec::new(), TaskOrder::for_format(format));
     while openings.read(&mut line)? {
         let member = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
@@ -80,14 +86,14 @@ pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<C
         for purpose in row.permitted_purposes() {
             *card.permitted.entry(*purpose).or_default() += 1;
         }
-        let task = row.to_line();
+        let task = if is_plain { row.to_short_line() } else { row.to_line() };
         order.add(&row, &task);
         tasks.write_all(&task)?;
-        list_files(directory, &member, &mut files)?;
+        files.iter_mut().try_for_each(|files| list_files(directory, &member, files))?;
     }
     tasks.flush()?;
     task_order::apply(order, &directory.join(TASKS))?;
-    files.flush()?;
+    files.iter_mut().try_for_each(BufWriter::flush)?;
     let readme =
         format!("{}\n{}", front_matter(sha256_of(&directory.join(TASKS))?), card.to_markdown());
     recreate(&directory.join(README))?.write_all(readme.as_bytes())?;
@@ -100,9 +106,14 @@ pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<C
             sha256: sha256_of(&path)?,
         })
     };
-    let listings = [listing(MEMBERS)?, listing(TASKS)?, listing(FILE_LIST)?];
-    recreate(&directory.join(CROISSANT))?
-        .write_all(&with_tasks(&card, &listings).unwrap_or_default())?;
+    let (members, tasks) = (listing(MEMBERS)?, listing(TASKS)?);
+    let (metadata, listings) = if is_plain {
+        (croissant(&card, &members), vec![members, tasks])
+    } else {
+        let listings = [members, tasks, listing(FILE_LIST)?];
+        (with_tasks(&card, &listings), listings.into())
+    };
+    recreate(&directory.join(CROISSANT))?.write_all(&metadata.unwrap_or_default())?;
     for Listing { name, sha256, .. } in listings {
         writeln!(sums, "{sha256}  {name}")?;
     }
@@ -115,7 +126,7 @@ pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<C
     }
     sums.flush()?;
     // The consumer may have added rules of their own, such as for Git LFS.
-    if directory.join(GIT_ATTRIBUTES).symlink_metadata().is_err() {
+    if !is_plain && !has(GIT_ATTRIBUTES) {
         fs::write(directory.join(GIT_ATTRIBUTES), GIT_ATTRIBUTES_TEXT)?;
     }
     Ok(card)

@@ -6,7 +6,7 @@ use std::{
     path::PathBuf,
 };
 
-use attestry_api::identity::keys::KeyInfo;
+use attestry_api::{identity::keys::KeyInfo, intake::submissions::RecordInfo};
 use attestry_client::{
     Client,
     failure::{Failure, REFUSED},
@@ -18,6 +18,7 @@ use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
     payload::{Payload, genesis::Genesis, policy_version::PolicyVersion},
+    record::TypedRecord,
     size::LeafIndex,
 };
 use tempfile::TempDir;
@@ -75,6 +76,25 @@ impl<'a> Evidence<'a> {
             issuer: statement.header().issuer,
             payload,
         })
+    }
+
+    /// The decision in a typed record; `None` if the record holds anything else.
+    ///
+    /// # Errors
+    /// A [`Failure`] if the log has another payload at its position.
+    pub async fn recorded_decision(
+        &mut self,
+        submission: Uuid,
+        RecordInfo { index, payload, .. }: &RecordInfo,
+    ) -> Result<Option<VerifiedStatement>, Failure> {
+        let statement = self.statement(*index).await?;
+        if Hash::of(payload.as_bytes()) != statement.payload_digest() {
+            return Err(invalid_entry(*index, "has a payload that does not match the log"));
+        }
+        let record = TypedRecord::read(payload.as_bytes(), statement.header());
+        let (leaf, issuer) = (statement.leaf_hash(), statement.header().issuer);
+        let decision = record.and_then(|it| it.decision_about(submission));
+        Ok(decision.map(|payload| VerifiedStatement { leaf, issuer, payload }))
     }
 
     /// The public payload of an entry.

@@ -115,8 +115,14 @@ async fn replay_all(client: &Client, submission: Uuid) -> Result<Replay, Failure
     );
     let service = service.as_slice();
     let mut record = History::default();
+    for typed in client.typed_records(submission).await? {
+        let decision = evidence.recorded_decision(submission, &typed).await?;
+        record.statements.extend(decision.map(|it| (typed.index, it)));
+    }
     // Payload reads are logged, so read only what is needed.
-    if events.iter().any(|event| kind(event) == Some(StatementKind::Clearance)) {
+    if !record.statements.is_empty()
+        || events.iter().any(|event| kind(event) == Some(StatementKind::Clearance))
+    {
         for event in events.iter().filter(|event| kind(event).is_some_and(is_needed_for_replay)) {
             record
                 .statements

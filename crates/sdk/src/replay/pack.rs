@@ -46,7 +46,14 @@ fn replay_pack(pack: &GivenPack, replayer: &Replayer) -> ReplayOutcome {
     let (Some(index), Some(evidence)) = (pack.index(), pack.evidence()) else {
         return ReplayOutcome::Unreadable;
     };
-    let record = history_of(index, evidence);
+    let mut record = history_of(index, evidence);
+    for (at, statement, typed) in pack.records() {
+        let (leaf, issuer) = (statement.leaf_hash(), statement.header().issuer);
+        let decision = typed.decision_about(index.subject.0);
+        record
+            .statements
+            .extend(decision.map(|payload| (*at, VerifiedStatement { leaf, issuer, payload })));
+    }
     let mut worst = ReplayOutcome::NothingDecided;
     for (at, entry) in &record.statements {
         let Payload::Clearance(said) = &entry.payload else { continue };

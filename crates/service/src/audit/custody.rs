@@ -13,7 +13,6 @@ use attestry_proof::{
         access::{AccessAct, AccessObject},
         fields::Timestamp,
     },
-    record::TypedRecord,
     size::{LeafIndex, TreeSize},
 };
 use attestry_store::ledger::{EntryRecord, KeyRecord, SubmissionRecord};
@@ -26,6 +25,7 @@ use crate::{
         access::Stated,
         authorize::{Action, Thing},
         own_ids::is_own_id,
+        records::OpenRecord,
         statements::EVENTS_PER_QUESTION,
     },
     transparency::timestamps::time_bound,
@@ -66,6 +66,7 @@ pub struct RecordEvent {
     pub index: LeafIndex,
     pub logged_at: Timestamp,
     pub summary: Vec<(&'static str, String)>,
+    pub payload: Vec<u8>,
 }
 
 impl AuditService {
@@ -111,7 +112,8 @@ impl AuditService {
         }
     }
 
-    /// The typed records about a submission. As in an audit pack, only those who may read everything get any.
+    /// The typed records about a submission that the caller may read. One that holds a statement is shown to the readers
+    /// of such a statement, and any other to officers and auditors.
     ///
     /// # Errors
     /// Those of [`Self::custody`].
@@ -121,22 +123,26 @@ impl AuditService {
         submission: Uuid,
         stated: &Stated,
     ) -> Result<Vec<RecordEvent>, ServiceError> {
-        let (record, _) =
-            self.kernel.submission_for(caller, Action::ReadSubmission, submission).await?;
-        let acting = self.kernel.as_case_officer(caller, &record).await?;
-        if !self.kernel.may_read_accesses(&acting, &record) {
+        self.kernel.submission_for(caller, Action::ReadSubmission, submission).await?;
+        let mut records = self.kernel.open_records(submission).await?;
+        if records.is_empty() {
+            // Nothing is read, so no access is logged.
             return Ok(Vec::new());
         }
-        let records = self.kernel.open_records(submission).await?;
-        if records.is_empty()
-            || !self.reader_of_submission(caller, submission, stated).await?.sealed
-        {
-            return Ok(Vec::new());
-        }
-        let indices: Vec<LeafIndex> = records.iter().map(|(index, _)| *index).collect();
+        let reader = self.reader_of_submission(caller, submission, stated).await?;
+        records.retain(|it| {
+            let kind = it.record.statement().map(|payload| payload.kind());
+            kind.map_or(reader.sealed && reader.accesses, |kind| reader.reads(kind))
+        });
+        let indices: Vec<LeafIndex> = records.iter().map(|it| it.index).collect();
         let times = self.kernel.ledger.committed_at(&indices).await?;
-        let event = |((index, record), time): ((LeafIndex, TypedRecord), Option<i64>)| {
-            Ok(RecordEvent { index, logged_at: logged_at(time)?, summary: record.summary() })
+        let event = |(OpenRecord { index, record, bytes }, time)| {
+            Ok(RecordEvent {
+                index,
+                logged_at: logged_at(time)?,
+                summary: record.summary(),
+                payload: bytes,
+            })
         };
         records.into_iter().zip(times).map(event).collect()
     }

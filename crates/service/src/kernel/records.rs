@@ -24,6 +24,14 @@ pub(crate) fn subject_of(submission: Option<Uuid>) -> Uuid {
     submission.map_or(own_id(*b"attestry/records"), record_id)
 }
 
+/// A decrypted record.
+pub(crate) struct OpenRecord {
+    pub(crate) index: LeafIndex,
+    pub(crate) record: TypedRecord,
+    /// The payload that its entry commits to.
+    pub(crate) bytes: Vec<u8>,
+}
+
 impl Kernel {
     /// Signs and encrypts a record.
     pub(crate) async fn typed_record(
@@ -72,23 +80,23 @@ impl Kernel {
         }
         let records = Box::pin(self.open_records(published.body().subject.0)).await?;
         let public = Payload::from(published.clone());
-        let mut recorded = records.iter().filter_map(|(_, record)| record.statement());
+        let mut recorded = records.iter().filter_map(|it| it.record.statement());
         Ok(match recorded.find(|it| format.fit(it.clone()) == public) {
             Some(Payload::Status(exact)) => exact,
             _ => published,
         })
     }
 
-    /// The records about a submission, each with its position.
+    /// The records about a submission.
     pub(crate) async fn open_records(
         &self,
         submission: Uuid,
-    ) -> Result<Vec<(LeafIndex, TypedRecord)>, ServiceError> {
+    ) -> Result<Vec<OpenRecord>, ServiceError> {
         let mut records = Vec::new();
         for (entry, bytes) in self.records_about(submission, TreeSize(u64::MAX)).await? {
             let statement = SignedStatement::parse_entry(&entry.entry)?;
             let record = TypedRecord::read(&bytes, statement.header());
-            records.extend(record.map(|record| (entry.index, record)));
+            records.extend(record.map(|record| OpenRecord { index: entry.index, record, bytes }));
         }
         Ok(records)
     }

@@ -91,6 +91,14 @@ pub struct TaskRow {
 }
 
 impl TaskRow {
+    /// Its line with only the columns of the first release.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn to_short_line(&self) -> Vec<u8> {
+        let Self { submission, request, deliverable, occupation, hours, .. } = self.clone();
+        super::tasks::Task { submission, request, deliverable, occupation, hours }.to_line()
+    }
+
     /// Its line, with the line feed.
     #[must_use]
     pub fn to_line(&self) -> Vec<u8> {

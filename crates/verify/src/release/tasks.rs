@@ -41,13 +41,13 @@ const README: &str = "README.md";
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Task {
-    submission: Uuid,
-    request: Vec<String>,
-    deliverable: Vec<String>,
+    pub(super) submission: Uuid,
+    pub(super) request: Vec<String>,
+    pub(super) deliverable: Vec<String>,
     /// Code of the occupation, as its contractor stated it.
-    occupation: Option<String>,
+    pub(super) occupation: Option<String>,
     /// Effort, to hundredths.
-    hours: Option<f64>,
+    pub(super) hours: Option<f64>,
 }
 
 impl Task {

@@ -148,8 +148,8 @@ async fn custody(
     Ok(Json(events.into_iter().map(CustodyInfo::from).collect()))
 }
 
-/// List the typed records about a submission: entries that the tools of the log's format version pass over. The list
-/// is empty unless the caller is a legal officer or an auditor.
+/// List the typed records about a submission: entries that the tools of the log's format version pass over. A record
+/// is listed for those who may read the statement in it.
 #[utoipa::path(
     get, path = "/api/v1/submissions/{id}/records", operation_id = "submission_records", tag = "Submissions",
     params(("id" = Uuid, Path, description = "Submission"), PurposeQuery),
@@ -171,6 +171,7 @@ async fn records(
     let records = records.into_iter().map(|it| RecordInfo {
         index: it.index.0,
         logged_at: it.logged_at.to_string(),
+        payload: String::from_utf8_lossy(&it.payload).into_owned(),
         summary: it.summary.into_iter().map(|(label, value)| (label.to_owned(), value)).collect(),
     });
     Ok(Json(records.collect()))

@@ -1,0 +1,34 @@
+//! Uses the items of `semver-reviewed.txt` as a program that was written against 3922034 does.
+
+use attestry_api::policies::{ExplainRequest, explained::ExplainAnswer};
+use attestry_policy::{
+    clearance::AttestationKind,
+    explain::Explanation,
+    words::{Purpose, ResidualRisk, Role, RoleSet, State, Verdict},
+};
+use attestry_proof::hash::Hash;
+use attestry_service::kernel::explain::Situation;
+
+#[test]
+fn the_policy_vocabulary_keeps_its_paths() {
+    let roles: RoleSet = [Role::Legal].into_iter().collect();
+    assert!(roles.contains(Role::Legal));
+    let words = [
+        Purpose::Training.as_str(),
+        ResidualRisk::Low.as_str(),
+        State::Received.as_str(),
+        Verdict::Accepted.as_str(),
+        AttestationKind::OwnWork.as_str(),
+    ];
+    assert_eq!(words, ["training", "low", "received", "accepted", "own-work"]);
+}
+
+#[test]
+fn explanations_need_no_type_parameters() {
+    let _: fn(Hash, &Explanation, Situation) -> ExplainAnswer =
+        |policy, explanation, situation| ExplainAnswer::new(policy, explanation, situation);
+    let request: ExplainRequest =
+        serde_json::from_str(r#"{"who":"visitor","action":"readLog","what":"log"}"#).unwrap();
+    let question = request.question().unwrap();
+    assert_eq!(question.who, None);
+}
