@@ -162,6 +162,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             Feature::EarlierVersions.since()
         ));
     }
+    if arguments.subjects.len() != 1 && !format.supports(Feature::CombinedPacks) {
+        output.line(format_args!(
+            "  the tools of format version {format} verify only the pack of a single submission, so this one needs later tools"
+        ));
+    }
     output.line("  verify it anywhere with: attestry verify FILE --trust FILE");
     output.json(&serde_json::json!({ "pack": out, "bytes": bytes, "verified": true, "submissions": submissions, "reader": arguments.reader(), "omits_originals": omits_originals, "format_version": format }));
     Ok(ExitCode::SUCCESS)

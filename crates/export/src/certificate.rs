@@ -179,6 +179,9 @@ fn record(document: &mut Document, dossier: &Dossier) {
         let cell = cell.and_digest("commitment", manifest.commitment().to_string());
         rows.push(row(&format!("Files, {}", version.folder()), cell));
     }
+    if dossier.omits_versions() {
+        rows.push(row("Earlier versions", Cell::text(crate::VERSIONS_OMITTED)));
+    }
     rows.push(row("Exported for", Cell::text(index.reader.as_str())));
     let columns = [column("", 24.0), column("", 76.0)];
     document.table(Table { summary: "The record that is certified", columns, rows });

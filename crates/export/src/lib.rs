@@ -40,7 +40,10 @@ use attestry_proof::{
     hash::Hash,
     manifest::Manifest,
     pack::{self, Evidence, PackFault, PackFile, PackIndex},
-    payload::fields::{Digest, Timestamp},
+    payload::{
+        Payload,
+        fields::{Digest, Timestamp},
+    },
     size::TreeSize,
 };
 
@@ -48,6 +51,9 @@ pub use self::pdf::TypesetError;
 #[doc(hidden)]
 pub use self::readers::shows_payload;
 pub use self::readers::{shows, shows_file_lists};
+
+/// What the documents of a pack say if it [omits earlier versions](Dossier::omits_versions).
+const VERSIONS_OMITTED: &str = "Not included: this pack has only the current version of the work.";
 
 /// Everything that a pack is made of.
 #[derive(Debug)]
@@ -116,6 +122,14 @@ impl Dossier {
     pub(crate) fn versions(&self) -> impl Iterator<Item = pack::Version<'_>> {
         let subject = self.index.subject;
         self.openings.iter().map(move |(manifest, _)| self.evidence.version_of(subject, manifest))
+    }
+
+    /// Whether it has the current version of the work, but not every earlier one that its statements name.
+    pub(crate) fn omits_versions(&self) -> bool {
+        let is_listed =
+            |commitment| self.openings.iter().any(|(it, _)| it.commitment() == commitment);
+        let is_omitted = |payload: &Payload| matches!(payload, Payload::Manifest(said) if !is_listed(said.body().commitment.0));
+        !self.openings.is_empty() && self.evidence.payloads.values().any(is_omitted)
     }
 
     /// The files of the submission, in the order of their paths; none unless the pack has them.

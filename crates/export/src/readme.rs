@@ -2,7 +2,7 @@
 
 use attestry_proof::{custody::PayloadState, pack::Reader};
 
-use super::Dossier;
+use super::{Dossier, VERSIONS_OMITTED};
 
 /// What the pack is, what it shows, and how to check it.
 pub(super) fn readme(dossier: &Dossier) -> String {
@@ -11,15 +11,24 @@ pub(super) fn readme(dossier: &Dossier) -> String {
     let count =
         |state| dossier.custody.events.iter().filter(|event| event.payload == state).count();
     let (withheld, erased) = (count(PayloadState::Withheld), count(PayloadState::Erased));
-    let left_out = left_out(index.reader, withheld);
-    let natives = match !dossier.natives().is_empty() {
-        true if index.reader.is_shown_all() => {
-            "files/        the native files of the submission; earlier versions are in SIDE-vN/\n\
-             text/         their extracted text, by SHA-256 hash\n"
-        }
-        true => "files/        the native files of the submission\n",
-        false => "",
+    let left_out = match dossier.omits_versions() {
+        true => format!(
+            "{}\nEarlier versions: {VERSIONS_OMITTED}",
+            left_out(index.reader, withheld, "No statement")
+        ),
+        false => left_out(index.reader, withheld, "Nothing"),
     };
+    let mut natives = String::new();
+    if !dossier.natives().is_empty() {
+        natives += "files/        the native files of the submission";
+        if dossier.versions().any(|it| it.superseded.is_some()) {
+            natives += "; earlier versions are in SIDE-vN/";
+        }
+        natives += "\n";
+        if index.reader.is_shown_all() {
+            natives += "text/         if present, their extracted text, by SHA-256 hash\n";
+        }
+    }
     let timestamps = match dossier.timestamps.is_empty() {
         true => "",
         false => "timestamps/   trusted timestamp tokens (RFC 3161) and their checkpoints\n",
@@ -76,9 +85,9 @@ pub(super) fn readme(dossier: &Dossier) -> String {
     )
 }
 
-fn left_out(reader: Reader, withheld: usize) -> String {
+fn left_out(reader: Reader, withheld: usize, nothing: &str) -> String {
     match reader {
-        Reader::Legal | Reader::Auditor => "Nothing was withheld from the reader.".to_owned(),
+        Reader::Legal | Reader::Auditor => format!("{nothing} was withheld from the reader."),
         reader => format!(
             "Exported for: {}. The payloads of {withheld} events were withheld; their hashes are included.",
             reader.as_str()

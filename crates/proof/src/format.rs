@@ -35,6 +35,8 @@ pub enum Feature {
     ReplacementAttests,
     /// `files.jsonl`, `.gitattributes` and the further columns of `tasks.jsonl` in a release.
     LoaderFiles,
+    /// One audit pack for a case, a hold, a person, a release or several submissions.
+    CombinedPacks,
     Inviter,
     RotationSignatures,
     Originals,
@@ -65,7 +67,8 @@ impl Feature {
             | Self::ArrivalDate
             | Self::Succession
             | Self::ReplacementAttests
-            | Self::LoaderFiles => FormatVersion(2),
+            | Self::LoaderFiles
+            | Self::CombinedPacks => FormatVersion(2),
             _ => FormatVersion(3),
         }
     }
@@ -80,6 +83,7 @@ impl Feature {
             Self::Succession => "continuing the log under a new name",
             Self::ReplacementAttests => "amending work that a lost key submitted",
             Self::LoaderFiles => "adding files for dataset loaders to a release",
+            Self::CombinedPacks => "an audit pack of several submissions",
             Self::Inviter => "naming the inviter of a key",
             Self::RotationSignatures => "a rotation that both keys sign",
             Self::Originals => "stating whether the original files were uploaded",

@@ -131,6 +131,11 @@ impl Frame {
         self.format.require(Feature::EarlierVersions).err().map(|it| it.feature.since())
     }
 
+    /// The format version that a waiver needs, if the log's own is too low.
+    pub(crate) fn waiver_format(&self) -> Option<FormatVersion> {
+        self.format.require(Feature::Waiver).err().map(|it| it.feature.since())
+    }
+
     /// Who looks at it, if they are signed in.
     #[must_use]
     pub const fn member(&self) -> Option<&Member> {

@@ -214,6 +214,16 @@ impl World {
                 self.seen.insert("a typed record");
             }
             let text = records.to_string();
+            if it.is_adverse && !it.is_adverse_waived && it.is_accepted && self.facts.is_open(it) {
+                let path = format!("/api/v1/submissions/{}/flags?purpose=legal", it.work.id);
+                let flags = self.server.get(path).by(&office.first).send().await.status(200).json();
+                // A rule that the service applies itself is named by its ID.
+                let rules = flags["refused_by"].to_string();
+                assert!(
+                    ["admits a problem", "no-adverse-answer"].iter().any(|it| rules.contains(it)),
+                    "{flags}"
+                );
+            }
             assert!(!it.files().into_iter().any(|file| text.contains(&digest(file).to_string())));
             read(&office.consumer).await.status(404);
             // Decisions about erased or quarantined work are withheld from its reviewer, as in the chain.

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use attestry_proof::hash::Hash;
 use serde_json::{Value, json};
 
 use super::{
@@ -14,7 +15,7 @@ use crate::cli::{
     review::{accept, reviewed_program_with},
     scene::{Scene, answers},
     support::{DONE, REFUSED, attestry},
-    takedown::until,
+    takedown::{reaches, step, until},
 };
 
 fn cleared(scene: &Scene) -> String {
@@ -122,4 +123,48 @@ fn a_flag_blocks_clearance_and_cannot_be_waived_until_a_restore_raises_the_versi
     assert_eq!(restored.json()["applied"]["raised_format"], 2);
     assert_eq!(on_host(&data, &["format"]).exits(DONE).json()["format_version"], 2);
     on_host(&data, &["fsck"]).exits(DONE);
+}
+
+#[test]
+fn a_version_with_an_erased_file_is_purged_after_the_work_is_cleared_again() {
+    let scene = reviewed_program_with(&["--format-version", "1"]);
+    for (role, name) in [("admin", "eve"), ("legal", "lena"), ("legal", "leo"), ("consumer", "lab")]
+    {
+        scene.join("pilot", role, name);
+    }
+    let id = cleared(&scene);
+    let create = ["release", "create", "pilot", "--purpose", "evaluation", "--version", "1"];
+    scene.run("eve", &create).exits(DONE);
+    for folder in ["release", "confirmed"] {
+        scene.run("lab", &["release", "export", "pilot", "1", &scene.at(folder)]).exits(DONE);
+    }
+    let erased = Hash::of(&fs::read(scene.path("work/large.bin")).unwrap());
+    fs::write(scene.path("work/large.bin"), vec![8; 200_000]).unwrap();
+    scene.amend("cara", &id, "amended").exits(DONE);
+    accept(&scene, "rosa", &id);
+
+    fs::write(scene.path("letter.txt"), "Please erase that file.").unwrap();
+    let open = ["case", "open", "--received", &scene.at("letter.txt"), "--ground", "gdpr-erasure"];
+    let case = scene.run("lena", &open).exits(DONE).json()["case"].as_str().unwrap().to_owned();
+    reaches(&scene, &case, "acknowledged");
+    step(
+        &scene,
+        &case,
+        "triaged",
+        "content-identified",
+        &["--concerns", &format!("{id}:{erased}")],
+    );
+    step(&scene, &case, "quarantined", "content-locked", &[]);
+    step(&scene, &case, "reviewing", "review-begun", &[]);
+    step(&scene, &case, "upheld", "erasure-due", &["--because", "It is about you."]);
+    scene.run("leo", &["case", "approve", &case, "--yes"]).exits(DONE);
+    step(&scene, &case, "remediating", "erasure-approved", &[]);
+    let none = ["--copies", "none", "--backups", "none", "--derived", "none", "--yes"];
+    until("the deletion request", || {
+        let purged = scene.run("lab", &[&["purge", &scene.at("confirmed")], &none[..]].concat());
+        (purged.exits(DONE).json()["removed"] == json!([id])).then_some(())
+    });
+    reaches(&scene, &case, "closed");
+    await_sync(&scene, &[], &[]);
+    assert_eq!(purge(&scene), json!([id]));
 }

@@ -111,6 +111,10 @@ fn a_log_writes_only_what_its_version_defines_until_the_operator_raises_it() {
     let combined = scene.at("combined.zip");
     scene.run("lena", &["export", "--release", "1", "--natives", "--out", &combined]).exits(DONE);
     assert_eq!(load_file_columns(&combined), 13);
+    let says_so = |pack: &String| {
+        String::from_utf8_lossy(&files(pack)["README.txt"]).contains("only the current version")
+    };
+    assert_eq!([&plain, &asked, &combined].map(says_so), [true, false, true]);
     assert_eq!([&plain, &asked, &combined].map(|pack| pack_faults(pack)), [""; 3]);
     assert_eq!(release_faults(&scene.path("release")), "");
 

@@ -45,6 +45,8 @@ pub struct Row {
 enum About<'q> {
     Itself(&'q str),
     Agreement(&'q str),
+    /// A copy of this kind of agreement, or of the license.
+    Copy(&'q str),
     Clause(&'q str),
 }
 
@@ -54,6 +56,7 @@ impl<'q> About<'q> {
         match (id.strip_prefix("agreement-"), id.split_once(':')) {
             (Some(kind), _) => Self::Agreement(kind),
             (_, Some(("clause", clause))) => Self::Clause(clause),
+            (_, Some(("copy", kind))) => Self::Copy(kind),
             (_, Some((shared, _))) => Self::Itself(shared),
             (_, None) => Self::Itself(id),
         }
@@ -63,6 +66,7 @@ impl<'q> About<'q> {
     fn options(&self) -> &'q str {
         match self {
             Self::Agreement(_) => "agreement",
+            Self::Copy(_) => "copy",
             Self::Clause(_) => "clause",
             Self::Itself(id) if id.starts_with("consent-") => "consent",
             Self::Itself(id) => id,
@@ -99,6 +103,7 @@ impl<'a> Wording<'a> {
             About::Agreement(_) => {
                 self.message("q-agreement").replace("{ $name }", &self.short_label(question))
             }
+            About::Copy(kind) => self.about_document("q-copy", kind),
             About::Clause(clause) => self.clause_title(clause),
         }
     }
@@ -107,8 +112,15 @@ impl<'a> Wording<'a> {
         match About::of(question) {
             About::Itself(id) => self.message(&format!("q-{id}-short")),
             About::Agreement(kind) => self.message(&format!("a-agreements-{kind}")),
+            About::Copy(kind) => self.about_document("q-copy-short", kind),
             About::Clause(clause) => self.clause_title(clause),
         }
+    }
+
+    fn about_document(&self, id: &str, kind: &str) -> String {
+        let name = self.find(&format!("a-agreements-{kind}"));
+        self.message(id)
+            .replace("{ $name }", &name.unwrap_or_else(|| self.message("q-request-license-short")))
     }
 
     /// Help with the question, if it needs any.
@@ -200,7 +212,7 @@ mod tests {
 
     #[test]
     fn each_language_has_every_question_and_option_and_nothing_else() {
-        let mut ids = BTreeSet::from(["q-agreement".to_owned()]);
+        let mut ids = BTreeSet::from(["q-agreement", "q-copy", "q-copy-short"].map(str::to_owned));
         let first = attestry_proof::format::FormatVersion::EARLIEST;
         let longest = Interview::for_format(&catalogue(), "en", &BTreeSet::new(), first).unwrap();
         for question in interview().questions().iter().chain(longest.questions()) {

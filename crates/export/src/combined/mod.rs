@@ -54,12 +54,17 @@ pub struct About {
     pub other: Vec<Other>,
 }
 
+/// The first sentence below the facts of a README.
+const START: &str = "Start with report.pdf.";
+
 /// A row for each submission, collected while the members are written.
 pub struct Summary {
     table: csv::Writer<Vec<u8>>,
     count: usize,
     rows: Vec<(String, Row)>,
     statuses: BTreeMap<String, usize>,
+    /// Submissions whose earlier versions are not in the pack.
+    abridged: usize,
 }
 
 impl Summary {
@@ -73,7 +78,7 @@ impl Summary {
         let mut table =
             csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(marked);
         table.write_record(COLUMNS)?;
-        Ok(Self { table, count: 0, rows: Vec::new(), statuses: BTreeMap::new() })
+        Ok(Self { table, count: 0, rows: Vec::new(), statuses: BTreeMap::new(), abridged: 0 })
     }
 
     /// Adds a submission.
@@ -82,6 +87,7 @@ impl Summary {
     /// As [`Self::new`].
     pub fn add(&mut self, dossier: &Dossier, people: &People) -> std::io::Result<()> {
         self.count += 1;
+        self.abridged += usize::from(dossier.omits_versions());
         let (id, row) = (dossier.index.subject.to_string(), report::row(dossier, people));
         let Row { title, attested_by, attested_at, review, received_by, status, delivered } = &row;
         let number = self.count.to_string();
@@ -93,6 +99,23 @@ impl Summary {
             self.rows.push((id, row));
         }
         Ok(())
+    }
+
+    fn omitted_versions(&self) -> Option<String> {
+        let count = self.abridged;
+        (count > 0).then(|| format!("Not included: this pack has only the current version of {count} amended submission{}.", if count == 1 { "" } else { "s" }))
+    }
+
+    /// The pack's [`readme`], with a note if earlier versions of the work are not in the pack.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn readme(&self, index: &CombinedIndex, about: &About) -> String {
+        let note = self.omitted_versions().map(|it| format!("Earlier versions: {it}\n\n{START}"));
+        readme(index, about, self.count).replacen(
+            &format!("\n{START}"),
+            &format!("\n{}", note.as_deref().unwrap_or(START)),
+            1,
+        )
     }
 
     /// The table, as CSV.
@@ -142,6 +165,7 @@ impl Report {
         let statuses = summary.statuses.iter().map(|(status, count)| format!("{status} ({count})"));
         facts.push(("Their status", statuses.take(12).collect::<Vec<_>>().join("\n")));
         facts.push(("Files", if index.natives { "included" } else { "not included" }.to_owned()));
+        facts.extend(summary.omitted_versions().map(|it| ("Earlier versions", it)));
         facts.push(("Exported for", audience(index)));
         facts.push(("As of", format!("{}, the first {} log entries", utc(as_of), index.size)));
         facts_table(&mut document, "What this pack contains", facts);
@@ -275,11 +299,11 @@ pub fn readme(index: &CombinedIndex, about: &About, submissions: usize) -> Strin
     );
     let natives = optional(
         index.natives,
-        "files/           the files of each submission; earlier versions are in SIDE-vN/\n",
+        "files/           the files of each submission; earlier versions, if included, are in SIDE-vN/\n",
     );
     let text = optional(
         index.natives && index.reader.is_shown_all(),
-        "text/            the extracted text of each file, by SHA-256 hash\n",
+        "text/            if present, the extracted text of each file, by SHA-256 hash\n",
     );
     let other = optional(
         !about.other.is_empty(),
@@ -295,7 +319,7 @@ pub fn readme(index: &CombinedIndex, about: &About, submissions: usize) -> Strin
          Root hash     {root}\n\
          Exported for  {audience}\n\
          \n\
-         Start with report.pdf.\n\
+         {START}\n\
          \n\
          How to verify this pack\n\
          \n\

@@ -91,6 +91,9 @@ pub(super) fn overview(document: &mut Document, dossier: &Dossier, people: &Peop
         paths.sort_by_key(|path| path.split('/').any(|name| name.starts_with('.')));
         rows.push((label, paths));
     }
+    if dossier.omits_versions() {
+        rows.push(("Earlier versions", vec![crate::VERSIONS_OMITTED.to_owned()]));
+    }
     rows.push(("Work done for", payloads().flat_map(parties).collect()));
     rows.push(("Consent", payloads().filter_map(consent).collect()));
     let mut flags: Vec<_> = payloads().flat_map(Payload::flags).collect();

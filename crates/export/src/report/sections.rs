@@ -30,7 +30,11 @@ pub fn record(document: &mut Document, dossier: &Dossier, facts: &Facts) {
         dossier.custody.events.len(),
         count(PayloadState::Readable),
     );
-    let omitted = if index.reader.is_shown_all() { "nothing" } else { "restricted content" };
+    let omitted = match (index.reader.is_shown_all(), dossier.omits_versions()) {
+        (true, false) => "nothing",
+        (true, true) => "no statement",
+        (false, _) => "restricted content",
+    };
     let made_for = format!("{}: {omitted} was withheld", term("reader", index.reader.as_str()));
     let gaps = dossier.custody.gaps();
     let links = match gaps.as_slice() {

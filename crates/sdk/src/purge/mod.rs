@@ -130,7 +130,7 @@ async fn delete_and_confirm(
     let staging = Staging::beside(folder.path())?;
     let known = follow(client, &folder, request.state.as_deref()).await?;
     let mut plan = folder.plan(&known, client.origin())?;
-    plan.add_recorded_recalls(client, folder.name()).await?;
+    plan.add_recorded_recalls(client, folder.name(), &known).await?;
     plan.decide_superseded(client, folder.name()).await?;
     let still_requested = plan.apply_cases(client, folder.release().0).await?;
     plan.apply_holds(client, folder.release().0, &staging).await?;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use attestry_client::{Client, failure::Failure};
 use attestry_proof::{format::Feature, size::LeafIndex};
-use attestry_verify::{Report, Verdict};
+use attestry_verify::{Report, Verdict, follow::Follower};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -56,23 +56,28 @@ async fn requested(client: &Client, release: Uuid) -> Result<BTreeSet<Uuid>, Fai
 
 impl PurgePlan {
     /// In a log whose statuses cannot recall a member from single releases, the service says which of them do. It can
-    /// thus only have a member deleted that the log has suspended.
+    /// thus only have a member deleted that the log has suspended since the release.
     pub(super) async fn add_recorded_recalls(
         &mut self,
         client: &Client,
         release: (&str, &str),
+        known: &Follower,
     ) -> Result<(), Failure> {
-        let changed = self.suspended.iter().map(|it| it.status_entry.0);
-        let (Some(first), Some(last)) = (changed.clone().min(), changed.max()) else {
-            return Ok(());
-        };
         if client.format_version().supports(Feature::Recall) {
             return Ok(());
         }
+        let newest = |it: &Affected| known.words().get(&it.submission).map(|status| status.index);
+        let doubtful = [&mut self.suspended, &mut self.cleared_again, &mut self.returned];
+        let statuses =
+            BTreeSet::from_iter(doubtful.iter().flat_map(|it| it.iter()).filter_map(newest));
+        let (Some(first), Some(last)) = (statuses.first(), statuses.last()) else { return Ok(()) };
         let recalls =
-            BTreeSet::from_iter(client.recalling_entries(release, (first, last + 1)).await?);
-        self.recalled
-            .extend(self.suspended.extract_if(.., |it| recalls.contains(&it.status_entry.0)));
+            BTreeSet::from_iter(client.recalling_entries(release, (*first, last + 1)).await?);
+        for members in doubtful {
+            let is_recalled =
+                |it: &mut Affected| newest(it).is_some_and(|at| recalls.contains(&at));
+            self.recalled.extend(members.extract_if(.., is_recalled));
+        }
         self.recalled.sort_by_key(|it| it.submission);
         Ok(())
     }

@@ -158,7 +158,8 @@ impl AuditService {
         Ok(handled.map(|draft| draft.vault_id))
     }
 
-    /// As [`Self::custody`], but the last events of a submission before position `before`.
+    /// As [`Self::custody`], but the last events of a submission before position `before`. Decisions in typed records are
+    /// among them, without a link to a previous event.
     ///
     /// # Errors
     /// Those of [`Self::custody`].
@@ -179,9 +180,20 @@ impl AuditService {
             events.extend(page.into_iter().filter(|event| event.index < before));
             events.drain(..events.len().saturating_sub(most));
             if is_last || from >= before {
-                return Ok(events);
+                break;
             }
         }
+        let first = events.first().map_or(before, |event| event.index);
+        for (index, decision) in self.kernel.recorded_decisions(submission).await? {
+            if (first..before).contains(&index) {
+                let time = self.kernel.ledger.committed_at(&[index]).await?.pop().flatten();
+                let (entry, payload) =
+                    (self.kernel.entry(index).await?, (decision.to_bytes(), true));
+                events.push(custody_event(&entry, None, time, Some(payload), &reader)?);
+            }
+        }
+        events.sort_by_key(|event| event.index);
+        Ok(events)
     }
 
     /// Refuses everybody but the officers of a case or hold, as if there were none.

@@ -145,7 +145,10 @@ impl ClearanceService {
     ) -> Result<Obstacles, ServiceError> {
         let (record, _) =
             self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
-        let about = self.kernel.statements_about(submission).await?;
+        let mut about = self.kernel.statements_about(submission).await?;
+        for (index, decision) in self.kernel.recorded_decisions(submission).await? {
+            about.add_recorded_decision(index, &decision);
+        }
         let compared = self.compare_with_others(&record, &about).await?;
         let mut raised = self.raised(&record, &about, &compared).await?;
         // A contractor could learn which of many guessed files someone else has submitted.

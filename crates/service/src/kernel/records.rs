@@ -87,6 +87,17 @@ impl Kernel {
         })
     }
 
+    /// The clearance decisions about a submission that are in records, each with its position.
+    pub(crate) async fn recorded_decisions(
+        &self,
+        submission: Uuid,
+    ) -> Result<Vec<(LeafIndex, Payload)>, ServiceError> {
+        let records = Box::pin(self.open_records(submission)).await?.into_iter();
+        Ok(records
+            .filter_map(|it| Some((it.index, it.record.decision_about(submission)?)))
+            .collect())
+    }
+
     /// The records about a submission.
     pub(crate) async fn open_records(
         &self,

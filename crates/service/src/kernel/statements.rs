@@ -53,8 +53,8 @@ pub(crate) struct StatementsAbout {
     waivers: HashMap<Flag, (LeafIndex, String)>,
     /// Flags that any attestation raised, superseded ones included.
     ever_flagged: BTreeSet<Flag>,
-    /// The rules that refused the last decision, unless a review came after it.
-    last_refusal: Option<Vec<Line>>,
+    /// The position of the last refusal and the rules that made it, unless a review came after it.
+    last_refusal: Option<(LeafIndex, Vec<Line>)>,
     /// The newest withdrawal that requests erasure.
     pub(crate) erasure_requested: Option<LeafIndex>,
     /// Files whose erasure was ordered while the rest stayed.
@@ -75,7 +75,19 @@ impl StatementsAbout {
     }
 
     pub(crate) fn last_refusal(&self) -> Option<&[Line]> {
-        self.last_refusal.as_deref()
+        self.last_refusal.as_ref().map(|(_, rules)| &rules[..])
+    }
+
+    /// Takes a decision that is in a typed record into account for [`Self::last_refusal`].
+    pub(crate) fn add_recorded_decision(&mut self, index: LeafIndex, payload: &Payload) {
+        let refused = self.last_refusal.as_ref().map(|(at, _)| *at);
+        let newest = refused.max(self.review.as_ref().map(|it| it.index));
+        if let Payload::Clearance(said) = payload
+            && !said.body().granted
+            && newest < Some(index)
+        {
+            self.last_refusal = Some((index, said.body().deciding.clone()));
+        }
     }
 
     /// Whether consent to this one purpose was withdrawn after a position.
@@ -243,7 +255,7 @@ impl StatementsAbout {
                 self.review = Some(Told { index, leaf, issuer, payload });
             }
             Payload::Clearance(said) if !said.body().granted => {
-                self.last_refusal = Some(said.body().deciding.clone());
+                self.last_refusal = Some((index, said.body().deciding.clone()));
             }
             Payload::Clearance(said) => {
                 let day = said.body().decided_at.to_string();

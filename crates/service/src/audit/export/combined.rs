@@ -9,7 +9,7 @@ use std::{
 use attestry_export::{
     Dossier,
     archive::PackWriter,
-    combined::{DETAILED_MAX, OTHER_TABLE, Report, Summary, other_csv, readme},
+    combined::{DETAILED_MAX, OTHER_TABLE, Report, Summary, other_csv},
     people::People,
     verifier,
 };
@@ -254,12 +254,13 @@ impl<W: Write> Writer<'_, W> {
         }
         let (about, archive) = (&self.pack.chosen.about, &mut self.archive);
         archive.add(pack::REPORT, &report.finish().map_err(io::Error::other)?)?;
+        let readme = summary.readme(&index, about);
         archive.add(combined::TABLE, &summary.into_csv()?)?;
         if let Some(person) = &about.person {
             archive.add(combined::PERSON, &person.to_json())?;
         }
         archive.add(pack::LOAD_FILE, self.load_file.as_bytes())?;
-        archive.add(pack::README, readme(&index, about, ids.len()).as_bytes())?;
+        archive.add(pack::README, readme.as_bytes())?;
         archive.add(pack::VERIFIER, verifier::page().as_bytes())?;
         index.files = archive.written();
         let subject =

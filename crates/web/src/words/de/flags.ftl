@@ -33,6 +33,7 @@ flags-warning = Bitte vor dem Signieren prüfen
 flags-warning-hint = Wegen dieser Antworten wird Ihre Arbeit nur freigegeben, wenn Sie eine irrtümliche Antwort berichtigen oder ein Rechtsbeauftragter eine Ausnahme erteilt. Treffen die Antworten zu, kann die Einreichung Ihre Pflichten verletzen. Ihre Dateien werden erst mit der Signatur gespeichert.
 waiver-title = Ausnahme
 waiver-hint = Begründen Sie jede Ausnahme. Die einreichende Person und die Prüfung können die Begründung lesen. Die Arbeit muss weiterhin in der Prüfung angenommen werden.
+waiver-needs-format = Ausnahmen sind noch nicht möglich. Bitten Sie den Betreiber, „attestry format --raise { $version }“ auszuführen, oder lassen Sie die Antworten berichtigen.
 waiver-go = Ausnahme erteilen
 waiver-no-reason = Begründen Sie mindestens eine Ausnahme.
 duplicates-title = Andere Einreichungen mit denselben Dateien

@@ -33,6 +33,7 @@ flags-warning = Stop and check before you sign
 flags-warning-hint = Because of these answers your work will not be cleared unless you correct a mistaken answer or a legal officer waives the flag. If the answers are true, submitting may breach your obligations. Your files are not stored until you sign.
 waiver-title = Waiver
 waiver-hint = Give a reason for each flag that you waive. The contractor and reviewers can read it. The work still needs an accepting review.
+waiver-needs-format = Flags cannot be waived yet. Ask the operator to run “attestry format --raise { $version }”, or have the contractor correct the answers.
 waiver-go = Waive flags
 waiver-no-reason = Give a reason for at least one flag.
 duplicates-title = Other submissions with the same files
