@@ -155,7 +155,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
              export them with --hold ID --natives",
         );
     }
-    if !format.supports(Feature::EarlierVersions) {
+    let gets_versions = is_shown_all || arguments.reader() == Reader::Contractor.as_str();
+    if gets_versions && !format.supports(Feature::EarlierVersions) {
         output.line(format_args!(
             "  in format version {format}, it has only the current version of each submission; for earlier versions and \
              for review platforms, add --format-version {}",

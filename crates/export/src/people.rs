@@ -40,6 +40,8 @@ pub struct People {
     pub questions: Vec<Asked>,
     /// Who appointed each reviewer and officer who signed, in log order.
     pub appointments: Vec<(String, Appointment)>,
+    /// The clearance decisions that are in the pack's typed records, each with its position.
+    pub recorded_decisions: Vec<(u64, attestry_proof::payload::Payload)>,
 }
 
 /// How a key's holder was identified. Other people appear by key ID.

@@ -29,6 +29,12 @@ pub(super) fn readme(dossier: &Dossier) -> String {
             natives += "text/         if present, their extracted text, by SHA-256 hash\n";
         }
     }
+    let records = match index.reader.is_shown_all() {
+        true => {
+            "records/      if present, further signed entries, which are not in the chain of custody\n"
+        }
+        false => "",
+    };
     let timestamps = match dossier.timestamps.is_empty() {
         true => "",
         false => "timestamps/   trusted timestamp tokens (RFC 3161) and their checkpoints\n",
@@ -70,6 +76,7 @@ pub(super) fn readme(dossier: &Dossier) -> String {
          \x20             consistency.json is the consistency proof between them\n\
          keys.json     key enrollments, rotations and revocations\n\
          custody.json  the chain of custody; also as a table (custody.csv) and a report (report.pdf)\n\
+         {records}\
          {timestamps}\
          loadfile.dat  load file for review platforms (Concordance, UTF-8)\n\
          {natives}\

@@ -1,6 +1,6 @@
 //! A log of format version 1, whose statuses cannot recall and whose decisions have no flags.
 
-use std::fs;
+use std::{fs, process::Command};
 
 use attestry_proof::hash::Hash;
 use serde_json::{Value, json};
@@ -11,7 +11,7 @@ use super::{
     on_host, payloads,
 };
 use crate::cli::{
-    export::export,
+    export::{export, files},
     review::{accept, reviewed_program_with},
     scene::{Scene, answers},
     support::{DONE, REFUSED, attestry},
@@ -58,6 +58,21 @@ fn a_recall_is_carried_out_and_held_work_is_kept_although_a_status_can_say_neith
     scene.run("cara", &["withdraw", &held, "--yes"]).exits(DONE);
     scene.run("cara", &["withdraw", &narrowed, "--purpose", "evaluation", "--yes"]).exits(DONE);
     await_sync(&scene, &[], &[&narrowed, &held]);
+    let check = ["check", &scene.at("work/large.bin"), "--in", &scene.at("release")];
+    let checked = scene.run("lab", &check).exits(REFUSED).json();
+    for found in checked["files"][0]["matches"].as_array().unwrap() {
+        assert_eq!(
+            found["status"],
+            if found["submission"] == *held { "suspended" } else { "recalled" }
+        );
+    }
+    assert_eq!(checked["files"][0]["status"], "recalled");
+    scene.open("second", "reviewed");
+    scene.join("second", "consumer", "other");
+    fails_with(
+        &scene.run("other", &["purge", &scene.at("release")]),
+        "your key of the program pilot",
+    );
     assert_eq!(purge(&scene), json!([narrowed]));
     assert!(scene.path("release/submissions").join(&held).exists());
     assert_eq!(pack_faults(&export(&scene, &held, "held.zip", &["--natives"])), "");
@@ -109,6 +124,11 @@ fn a_flag_blocks_clearance_and_cannot_be_waived_until_a_restore_raises_the_versi
     scene.run("rosa", &["clear", &refused]).exits(REFUSED);
     let pack = export(&scene, &refused, "refused.zip", &[]);
     let verified = attestry(&["--json", "verify", &pack, "--trust", &scene.trust()]).exits(DONE);
+    fs::write(scene.path("report.pdf"), &files(&pack)["report.pdf"]).unwrap();
+    let report = Command::new("pdftotext").args(["-raw", &scene.at("report.pdf"), "-"]).output();
+    assert!(
+        String::from_utf8_lossy(&report.unwrap().stdout).contains("Not cleared for evaluation on")
+    );
     assert_eq!(verified.json()["packs"][0]["replay"], "agrees");
     let waive = ["waive", &id, "--flag", "inside-information=It is public now.", "--yes"];
     fails_with(&scene.run("lena", &waive), "attestry format --raise 2");

@@ -341,7 +341,7 @@ pub fn readme(index: &CombinedIndex, about: &About, submissions: usize) -> Strin
          {natives}\
          {text}\
          {other}\
-         submissions/     the signed statements, answers and chain of custody of each submission\n\
+         submissions/     the signed statements, answers, chain of custody and any further records of each submission\n\
          statements/      other statements that apply to the whole pack; payloads/ has their contents\n\
          policies/        the policies and clause texts in force\n\
          index.json       the hash of every file; index.cose is the service's signature over it\n\

@@ -1,5 +1,6 @@
 //! The first page: who attested what and when, how they were identified, who reviewed it, who received it, and its status.
 
+use attestry_proof::payload::flags::Flag;
 use attestry_proof::{
     custody::{CustodyEvent, PayloadState},
     manifest::Role,
@@ -111,6 +112,10 @@ pub(super) fn overview(document: &mut Document, dossier: &Dossier, people: &Peop
         ("Withdrawal", vec![line])
     }));
     rows.push(("Review", reviews(dossier, people)));
+    if !people.recorded_decisions.is_empty() {
+        let lines = people.recorded_decisions.iter().rev().filter_map(recorded_decision);
+        rows.push(("Decisions in records/, not in the timeline", lines.collect()));
+    }
     if !people.appointments.is_empty() {
         let line = |(key, how): &(String, crate::people::Appointment)| {
             format!("{}: {}", sentence(&who(people, key)).trim_end_matches('.'), how.sentence())
@@ -120,6 +125,20 @@ pub(super) fn overview(document: &mut Document, dossier: &Dossier, people: &Peop
     rows.push(("Received by", recipients(dossier, people)));
     let rows = rows.into_iter().map(|(label, items)| (label, cell(&items, absent)));
     pairs(document, "Who attested, reviewed and received the submission", rows);
+}
+
+fn recorded_decision((index, payload): &(u64, Payload)) -> Option<String> {
+    let Payload::Clearance(said) = payload else { return None };
+    let flags = said.flags().into_iter().flat_map(|flags| flags.open());
+    let reasons = flags.filter_map(|name| Some(Flag::parse(name.as_str())?.meaning()));
+    let (decision, reasons) = (said.body(), Vec::from_iter(reasons).join("; "));
+    let outcome = if decision.granted { "Cleared" } else { "Not cleared" };
+    let because = if reasons.is_empty() { String::new() } else { format!(": {reasons}") };
+    Some(format!(
+        "{outcome} for {} on {} (entry {index}){because}",
+        decision.purpose,
+        utc(decision.decided_at)
+    ))
 }
 
 /// The status, legal holds, cases and erasures at the pack's position.

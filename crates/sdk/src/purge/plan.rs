@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use attestry_client::{Client, failure::Failure};
-use attestry_proof::{format::Feature, size::LeafIndex};
+use attestry_proof::size::LeafIndex;
 use attestry_verify::{Report, Verdict, follow::Follower};
 use serde::Serialize;
 use uuid::Uuid;
 
 use super::staging::Staging;
-use crate::{Error, verify::NOT_CLEARED_CODES};
+use crate::{Error, sync::recorded::recalled_among, verify::NOT_CLEARED_CODES};
 
 /// A member whose status has changed since the release. It is serialized as its ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -55,28 +55,18 @@ async fn requested(client: &Client, release: Uuid) -> Result<BTreeSet<Uuid>, Fai
 }
 
 impl PurgePlan {
-    /// In a log whose statuses cannot recall a member from single releases, the service says which of them do. It can
-    /// thus only have a member deleted that the log has suspended since the release.
+    /// Adds the recalls that the log's format version can only publish as suspensions.
     pub(super) async fn add_recorded_recalls(
         &mut self,
         client: &Client,
         release: (&str, &str),
         known: &Follower,
     ) -> Result<(), Failure> {
-        if client.format_version().supports(Feature::Recall) {
-            return Ok(());
-        }
-        let newest = |it: &Affected| known.words().get(&it.submission).map(|status| status.index);
         let doubtful = [&mut self.suspended, &mut self.cleared_again, &mut self.returned];
-        let statuses =
-            BTreeSet::from_iter(doubtful.iter().flat_map(|it| it.iter()).filter_map(newest));
-        let (Some(first), Some(last)) = (statuses.first(), statuses.last()) else { return Ok(()) };
-        let recalls =
-            BTreeSet::from_iter(client.recalling_entries(release, (*first, last + 1)).await?);
+        let members = Vec::from_iter(doubtful.iter().flat_map(|it| ids(it)));
+        let recalled = recalled_among(client, known, release, &members).await?;
         for members in doubtful {
-            let is_recalled =
-                |it: &mut Affected| newest(it).is_some_and(|at| recalls.contains(&at));
-            self.recalled.extend(members.extract_if(.., is_recalled));
+            self.recalled.extend(members.extract_if(.., |it| recalled.contains(&it.submission)));
         }
         self.recalled.sort_by_key(|it| it.submission);
         Ok(())

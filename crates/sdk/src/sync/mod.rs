@@ -5,6 +5,8 @@
 
 #[doc(hidden)]
 pub mod follow;
+#[doc(hidden)]
+pub mod recorded;
 
 use std::{
     collections::{BTreeMap, BTreeSet},

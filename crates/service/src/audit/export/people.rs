@@ -44,7 +44,18 @@ impl AuditService {
     pub(super) async fn people_of(&self, dossier: &Dossier) -> Result<People, ServiceError> {
         let (questions, appointments) =
             (self.questions_of(dossier), self.appointments_in(dossier).await?);
-        Ok(People { questions, appointments, ..self.parties_of(dossier).await? })
+        let (index, mut recorded_decisions) = (&dossier.index, Vec::new());
+        if index.reader.is_shown_all() {
+            let recorded = self.kernel.recorded_decisions(index.subject.0).await?.into_iter();
+            recorded_decisions
+                .extend(recorded.map(|(at, it)| (at.0, it)).filter(|(at, _)| *at < index.size));
+        }
+        Ok(People {
+            questions,
+            appointments,
+            recorded_decisions,
+            ..self.parties_of(dossier).await?
+        })
     }
 
     /// Who appointed the reviewers and legal officers whose statements this reader gets.
