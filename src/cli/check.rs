@@ -12,12 +12,10 @@ use std::{
 };
 
 use attestry_proof::{hash::Hash, payload::recall::Disposition};
-use attestry_sdk::sync::recorded::recalled_among;
 use attestry_sdk::{
     scan::files::sha256_of,
     sync::follow::{follow_log, read_state, save_state},
 };
-use attestry_verify::follow::Follower;
 use attestry_verify::release::{MEMBERS, Pairs, Place, ReleaseFinding, is_litter, prove};
 use serde::Serialize;
 use uuid::Uuid;
@@ -114,22 +112,15 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let releases = releases_in(within)?;
     let temporary = tempfile::tempdir().map_err(Failure::usage)?;
     let state = state.clone().unwrap_or_else(|| temporary.path().join("log.state"));
+    let (trust, size) = block_on(follow(caller, &state))?;
+    if let Some(proof) = proof {
+        fs::create_dir(proof).map_err(|error| unusable(proof, &error))?;
+    }
     let wanted: HashSet<Hash> = hashes.iter().copied().collect();
-    let (size, matches) = block_on(async {
-        let client = caller.connect().await?;
-        let (known, _) = follow_log(&client, read_state(&state, &client)?).await?;
-        save_state(&state, &known)?;
-        if let Some(proof) = proof {
-            fs::create_dir(proof).map_err(|error| unusable(proof, &error))?;
-        }
-        let (trust, mut matches) = (client.pin()?.path(), Vec::new());
-        for directory in &releases {
-            let mut found = look_in(directory, &wanted, (trust, &state), proof.as_deref())?;
-            add_recorded_recalls(&client, &known, &mut found).await?;
-            matches.extend(found);
-        }
-        Ok((known.size().0, matches))
-    })?;
+    let mut matches = Vec::new();
+    for directory in &releases {
+        matches.extend(look_in(directory, &wanted, (&trust, &state), proof.as_deref())?);
+    }
     let answers: Vec<Answer<'_>> =
         files.iter().zip(&hashes).map(|(file, hash)| Answer::new(file, *hash, &matches)).collect();
     answers.iter().for_each(|answer| answer.show(output));
@@ -180,37 +171,13 @@ fn releases_in(directories: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
     Ok(releases)
 }
 
-/// Corrects the matches in one release that are recalled, where the log's format version can only publish a suspension.
-async fn add_recorded_recalls(
-    client: &attestry_client::Client,
-    known: &Follower,
-    found: &mut [Match],
-) -> Result<(), Failure> {
-    let Some(Match { program, version, .. }) = found.first() else { return Ok(()) };
-    let members =
-        Vec::from_iter(found.iter().filter(|it| it.is_doubtful()).map(|it| it.submission));
-    let recalled = recalled_among(client, known, (program, version), &members).await?;
-    for it in found.iter_mut().filter(|it| recalled.contains(&it.submission)) {
-        it.status = Status::Recalled;
-        let instruction = Disposition::Recalled.instruction();
-        for finding in it.findings.iter_mut().filter(|it| is_about_status(it)) {
-            finding.code = "withdrawn";
-            finding.reason =
-                format!("the service reports that {} is recalled: {instruction}", it.submission);
-        }
-    }
-    Ok(())
-}
-
-fn is_about_status(finding: &ReleaseFinding) -> bool {
-    finding.disposition().is_some() || finding.code == "cleared-anew"
-}
-
-impl Match {
-    /// Whether the log has suspended it since the release, without recalling it.
-    fn is_doubtful(&self) -> bool {
-        self.status != Status::Recalled && self.findings.iter().any(is_about_status)
-    }
+/// Updates the state file; returns the trust policy and the size of the log.
+async fn follow(caller: &Caller, state: &Path) -> Result<(PathBuf, u64), Failure> {
+    let client = caller.connect().await?;
+    let before = read_state(state, &client)?;
+    let (known, _) = follow_log(&client, before).await?;
+    save_state(state, &known)?;
+    Ok((client.pin()?.path().to_owned(), known.size().0))
 }
 
 fn look_in(

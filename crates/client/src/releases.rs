@@ -127,43 +127,6 @@ impl Client {
         }
     }
 
-    /// The positions of the status entries, between `from` and `until`, that the service says recall a member of this release.
-    ///
-    /// # Errors
-    /// A [`Failure`] if this key has no access.
-    #[doc(hidden)]
-    pub async fn recalling_entries(
-        &self,
-        (program, version): (&str, &str),
-        (mut from, until): (u64, u64),
-    ) -> Result<Vec<u64>, Failure> {
-        #[derive(serde::Deserialize)]
-        struct Listed {
-            #[serde(flatten)]
-            status: attestry_api::releases::withdrawals::WithdrawalInfo,
-            disposition: String,
-        }
-        #[derive(serde::Deserialize)]
-        struct Page {
-            withdrawals: Vec<Listed>,
-            next: u64,
-        }
-        let mut found = Vec::new();
-        loop {
-            let page: Page = self.get_signed(&format!("/api/v1/withdrawals?from={from}")).await?;
-            let recalls = page.withdrawals.iter().filter(|it| {
-                let mut releases = it.status.releases.iter();
-                it.disposition == "recalled"
-                    && releases.any(|it| it.program == program && it.version == version)
-            });
-            found.extend(recalls.map(|it| it.status.index));
-            if page.next <= from || page.next >= until {
-                return Ok(found);
-            }
-            from = page.next;
-        }
-    }
-
     /// The lines of a release's members, one after the other; they are those that it commits to.
     ///
     /// # Errors

@@ -9,9 +9,11 @@ use uuid::Uuid;
 use crate::{
     cose::{Header, Subject},
     format::FormatVersion,
+    hash::Hash,
     payload::{
-        Payload,
+        Announcement, Payload,
         fields::{Salt, SubmissionId},
+        status::Status,
         summary::Lines,
     },
 };
@@ -20,6 +22,12 @@ use crate::{
 pub const PACK_DIRECTORY: &str = "records/";
 
 const SCHEMA: u32 = 1;
+
+/// The subject of the records about a submission: a version 8 UUID, which no submission can have.
+pub fn subject_for(submission: Uuid) -> Uuid {
+    let digest = Hash::of_parts(&[b"attestry/record/v1", submission.as_bytes()]);
+    uuid::Builder::from_custom_bytes(std::array::from_fn(|at| digest.0[at])).into_uuid()
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum Type {
@@ -94,6 +102,14 @@ impl TypedRecord {
     pub fn statement(&self) -> Option<Payload> {
         let Content::Statement { payload } = &self.body else { return None };
         [true, false].into_iter().find_map(|sealed| Payload::read(payload.as_bytes(), sealed).ok())
+    }
+
+    /// The exact status that it holds, if any. Like every status, it is public.
+    pub fn status(&self) -> Option<Announcement<Status>> {
+        match self.statement()? {
+            Payload::Status(status) => Some(status),
+            _ => None,
+        }
     }
 
     /// The clearance decision about this submission that it holds, if any.

@@ -6,6 +6,7 @@
 
 #[doc(hidden)]
 pub mod export;
+mod records;
 mod subjects;
 mod word;
 

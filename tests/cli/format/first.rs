@@ -37,6 +37,15 @@ fn await_sync(scene: &Scene, recalled: &[&str], suspended: &[&str]) {
     });
 }
 
+/// What the offline verifier says to do with each member of the release.
+fn dispositions(scene: &Scene, status: &str) -> Value {
+    let (release, status) = (scene.at("release"), scene.at(status));
+    let verify = ["--json", "verify", &release, "--trust", &scene.trust(), "--status", &status];
+    let report = attestry(&verify).exits(REFUSED).json();
+    let findings = report["releases"][0]["findings"].as_array().unwrap().iter();
+    findings.map(|it| (it["submission"].as_str().unwrap(), it["disposition"].clone())).collect()
+}
+
 fn purge(scene: &Scene) -> Value {
     scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json()["removed"].clone()
 }
@@ -57,7 +66,14 @@ fn a_recall_is_carried_out_and_held_work_is_kept_although_a_status_can_say_neith
     let placed = scene.run("lena", &[&place[..], &matter].concat()).exits(DONE).json();
     scene.run("cara", &["withdraw", &held, "--yes"]).exits(DONE);
     scene.run("cara", &["withdraw", &narrowed, "--purpose", "evaluation", "--yes"]).exits(DONE);
-    await_sync(&scene, &[], &[&narrowed, &held]);
+    await_sync(&scene, &[&narrowed], &[&held]);
+    scene.run("lab", &["sync", "--export", &scene.at("log.entries")]).exits(DONE);
+    for status in ["log.state", "log.entries"] {
+        assert_eq!(
+            dispositions(&scene, status),
+            json!({ &narrowed: "recalled", &held: "suspended" })
+        );
+    }
     let check = ["check", &scene.at("work/large.bin"), "--in", &scene.at("release")];
     let checked = scene.run("lab", &check).exits(REFUSED).json();
     for found in checked["files"][0]["matches"].as_array().unwrap() {
@@ -67,12 +83,6 @@ fn a_recall_is_carried_out_and_held_work_is_kept_although_a_status_can_say_neith
         );
     }
     assert_eq!(checked["files"][0]["status"], "recalled");
-    scene.open("second", "reviewed");
-    scene.join("second", "consumer", "other");
-    fails_with(
-        &scene.run("other", &["purge", &scene.at("release")]),
-        "your key of the program pilot",
-    );
     assert_eq!(purge(&scene), json!([narrowed]));
     assert!(scene.path("release/submissions").join(&held).exists());
     assert_eq!(pack_faults(&export(&scene, &held, "held.zip", &["--natives"])), "");
@@ -89,8 +99,8 @@ fn a_recall_is_carried_out_and_held_work_is_kept_although_a_status_can_say_neith
     assert_eq!(purge(&scene), json!([]));
     let hold = placed["hold"].as_str().unwrap();
     scene.run("lena", &["hold", "release", hold, "--reason", "Settled.", "--yes"]).exits(DONE);
-    await_sync(&scene, &[&narrowed, &held], &[]);
     assert_eq!(purge(&scene), json!([held]));
+    await_sync(&scene, &[&narrowed, &held], &[]);
     let (directory, _) = scene.killed();
     let data = directory.path().join("log");
     let written = payloads(&data);
@@ -185,6 +195,7 @@ fn a_version_with_an_erased_file_is_purged_after_the_work_is_cleared_again() {
         (purged.exits(DONE).json()["removed"] == json!([id])).then_some(())
     });
     reaches(&scene, &case, "closed");
-    await_sync(&scene, &[], &[]);
+    await_sync(&scene, &[&id], &[]);
+    assert_eq!(dispositions(&scene, "log.state"), json!({ &id: "recalled" }));
     assert_eq!(purge(&scene), json!([id]));
 }

@@ -10,6 +10,7 @@ use std::{
 use attestry_client::failure::Failure;
 use attestry_proof::{
     cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
+    format::{Feature, FormatVersion},
     hash::Hash,
     payload::{Payload, recall::Disposition, release::Release},
     release::{LINE_BYTES, MemberList, MemberOpenings},
@@ -106,7 +107,12 @@ impl ReleaseFolder {
 
     /// Classifies the members that lost clearance since the release was evaluated. Fails unless the release is from
     /// this log and commits to the member list.
-    pub(super) fn plan(&self, known: &Follower, origin: &str) -> Result<PurgePlan, Failure> {
+    pub(super) fn plan(
+        &self,
+        known: &Follower,
+        origin: &str,
+        format: FormatVersion,
+    ) -> Result<PurgePlan, Failure> {
         let header = self.stated.header();
         let key = known.service_key_with(header.issuer);
         let is_theirs = key.is_some_and(|key| self.stated.verify(key).is_ok());
@@ -133,7 +139,13 @@ impl ReleaseFolder {
                     Disposition::Suspended => &mut plan.suspended,
                     Disposition::Recalled => &mut plan.recalled,
                 };
-                among.push(Affected { submission, status_entry: LeafIndex(status.index) });
+                // Without a `recall` member, only an earlier status explains why cleared work is absent.
+                let earlier =
+                    status.taken_back(purpose, from).filter(|_| !format.supports(Feature::Recall));
+                among.push(Affected {
+                    submission,
+                    status_entry: earlier.unwrap_or(LeafIndex(status.index)),
+                });
                 continue;
             }
             let is_over = |entry: &LeafIndex| {

@@ -43,7 +43,7 @@ use crate::{
     Error, Event, Progress, Warning,
     download::documents,
     signing::{Logged, SigningOptions},
-    sync::follow::{follow_log, read_state, save_state},
+    sync::follow::{empty_state, follow_log, read_state, save_state},
     verify::verify,
 };
 
@@ -114,8 +114,8 @@ pub struct Purged {
 ///
 /// # Errors
 /// [`Error::LegalHold`], [`Error::NotVerified`] if the rest of the release is damaged, or a directory that is no release of this
-/// log. Nothing is deleted in these cases. If the log has entries that this version cannot read, the error comes after the
-/// recalls that it can read are carried out.
+/// log. Nothing is deleted in these cases. If the log has entries that this version cannot read, or that no checkpoint covers
+/// yet, the error comes after the other recalls are carried out.
 pub async fn purge(client: &Client, request: &Purge, progress: &Progress) -> Result<Purged, Error> {
     progress.cancellable(delete_and_confirm(client, request, progress)).await
 }
@@ -128,9 +128,9 @@ async fn delete_and_confirm(
     let folder = ReleaseFolder::open(&request.directory)?;
     request.runs.iter().try_for_each(|path| runs::require_folder(path))?;
     let staging = Staging::beside(folder.path())?;
+    let logged = client.about().await?.size;
     let known = follow(client, &folder, request.state.as_deref()).await?;
-    let mut plan = folder.plan(&known, client.origin())?;
-    plan.add_recorded_recalls(client, folder.name(), &known).await?;
+    let mut plan = folder.plan(&known, client.origin(), client.format_version())?;
     plan.decide_superseded(client, folder.name()).await?;
     let still_requested = plan.apply_cases(client, folder.release().0).await?;
     plan.apply_holds(client, folder.release().0, &staging).await?;
@@ -182,6 +182,15 @@ async fn delete_and_confirm(
         staging.signed()?;
     }
     known.require_all_read().map_err(Failure::refused)?;
+    // Witnesses always lag the log, and the consumer chose to wait for them.
+    if purged.size < logged && !client.pin()?.policy().asks_for_witnesses() {
+        return Err(Failure::refused(format!(
+            "the log has {logged} entries, but its checkpoint covers only {}; the others may recall more, so run this \
+             command again",
+            purged.size
+        ))
+        .into());
+    }
     if let Some(submission) = still_requested {
         return Err(Failure::refused(format!(
             "a case asks you to delete {submission}, which has been cleared again: export the \
@@ -251,7 +260,7 @@ async fn follow(
 ) -> Result<Follower, Failure> {
     let before = match state {
         Some(path) => read_state(path, client)?,
-        None => Follower::new(client.pin()?.origin()).without_subjects(),
+        None => empty_state(client)?,
     };
     let (mut known, mut trusted) = follow_log(client, before).await?;
     // A cosigned checkpoint can still lag a download's.

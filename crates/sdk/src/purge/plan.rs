@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use attestry_client::{Client, failure::Failure};
 use attestry_proof::size::LeafIndex;
-use attestry_verify::{Report, Verdict, follow::Follower};
+use attestry_verify::{Report, Verdict};
 use serde::Serialize;
 use uuid::Uuid;
 
 use super::staging::Staging;
-use crate::{Error, sync::recorded::recalled_among, verify::NOT_CLEARED_CODES};
+use crate::{Error, verify::NOT_CLEARED_CODES};
 
 /// A member whose status has changed since the release. It is serialized as its ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -55,23 +55,6 @@ async fn requested(client: &Client, release: Uuid) -> Result<BTreeSet<Uuid>, Fai
 }
 
 impl PurgePlan {
-    /// Adds the recalls that the log's format version can only publish as suspensions.
-    pub(super) async fn add_recorded_recalls(
-        &mut self,
-        client: &Client,
-        release: (&str, &str),
-        known: &Follower,
-    ) -> Result<(), Failure> {
-        let doubtful = [&mut self.suspended, &mut self.cleared_again, &mut self.returned];
-        let members = Vec::from_iter(doubtful.iter().flat_map(|it| ids(it)));
-        let recalled = recalled_among(client, known, release, &members).await?;
-        for members in doubtful {
-            self.recalled.extend(members.extract_if(.., |it| recalled.contains(&it.submission)));
-        }
-        self.recalled.sort_by_key(|it| it.submission);
-        Ok(())
-    }
-
     /// Superseded versions are deleted, unless the service says to preserve them, which a status cannot express.
     pub(super) async fn decide_superseded(
         &mut self,

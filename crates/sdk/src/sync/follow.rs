@@ -4,7 +4,10 @@ use std::{fs::File, io, path::Path};
 
 use attestry_client::{Client, failure::Failure};
 use attestry_platform::keys::file::create_private_directory;
-use attestry_proof::log::{tile::parse_bundle, trust::TrustedCheckpoint};
+use attestry_proof::{
+    format::Feature,
+    log::{tile::parse_bundle, trust::TrustedCheckpoint},
+};
 use attestry_verify::follow::{FollowError, Follower, Published};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 
@@ -53,6 +56,18 @@ pub fn read_state(path: &Path, client: &Client) -> Result<Follower, Failure> {
     }
 }
 
+/// Whether the log's recalls are in typed records, which a follower finds through its list of subjects.
+fn has_recorded_recalls(client: &Client) -> bool {
+    !client.format_version().supports(Feature::Recall)
+}
+
+/// The smallest state that can learn every status of the log.
+pub(crate) fn empty_state(client: &Client) -> Result<Follower, Failure> {
+    let pin = client.pin()?;
+    let empty = Follower::new(pin.origin()).continued_in(pin.policy().lineage());
+    Ok(if has_recorded_recalls(client) { empty } else { empty.without_subjects() })
+}
+
 /// Reads the new entries, and briefly waits for a checkpoint of all that are acknowledged.
 pub async fn follow_log(
     client: &Client,
@@ -91,7 +106,7 @@ async fn follow_once(
     // This version may read what the one that wrote the state could not.
     let had_unread = !known.unread().is_empty();
     let mut known = read_to(client, known, (&note, &trusted), |_| Ok(())).await?;
-    if had_unread || !is_full(&known) {
+    if had_unread || !is_full(&known) || has_recorded_recalls(client) && !known.lists_subjects() {
         let nothing = Follower::new(known.origin()).continued_in(lineage);
         known = read_to(client, nothing, (&note, &trusted), |_| Ok(())).await?;
     }
@@ -110,8 +125,8 @@ pub async fn trusted_checkpoint(
     Ok((note, trusted))
 }
 
-/// Reads the new entries up to a checkpoint, and verifies them against it. `copy` gets each bundle and payload in
-/// order.
+/// Reads the new entries up to a checkpoint, and verifies them against it. `copy` gets each bundle, payload and
+/// record in order.
 pub(super) async fn read_to(
     client: &Client,
     mut known: Follower,
@@ -138,6 +153,16 @@ pub(super) async fn read_to(
         }
     }
     known.settle(note, client.pin()?.policy()).map_err(refused)?;
+    if has_recorded_recalls(client) {
+        let mut records = stream::iter(known.unread_records())
+            .map(|index| client.transparent_statement(index))
+            .buffered(REQUESTS_AT_ONCE);
+        while let Some(record) = records.try_next().await? {
+            if known.apply_record(&record) {
+                copy(&record)?;
+            }
+        }
+    }
     Ok(known)
 }
 

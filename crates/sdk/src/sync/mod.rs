@@ -5,8 +5,6 @@
 
 #[doc(hidden)]
 pub mod follow;
-#[doc(hidden)]
-pub mod recorded;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -23,7 +21,9 @@ use attestry_verify::follow::{Follower, Word, export};
 use serde::Serialize;
 use uuid::Uuid;
 
-use self::follow::{follow_until, read_state, read_to, save_state, trusted_checkpoint};
+use self::follow::{
+    empty_state, follow_until, read_state, read_to, save_state, trusted_checkpoint,
+};
 use crate::{Error, Progress};
 
 /// The result of a sync.
@@ -133,7 +133,7 @@ pub async fn export_log(client: &Client, out: &Path, progress: &Progress) -> Res
         .cancellable(async {
             let (pin, mut file) = (client.pin()?, BufWriter::new(fresh.as_file()));
             let lineage = pin.policy().lineage();
-            let nothing = Follower::new(pin.origin()).continued_in(lineage).without_subjects();
+            let nothing = empty_state(client)?;
             let (note, trusted) = trusted_checkpoint(client, &nothing).await?;
             export::write_start(&mut file, lineage, &note).map_err(unusable)?;
             let copy = |bytes: &[u8]| export::write_frame(&mut file, bytes).map_err(unusable);

@@ -6,7 +6,7 @@
 use attestry_log::Stopped;
 use attestry_platform::limits::CUSTODY_EVENTS_MAX;
 use attestry_proof::{
-    cose::{ContentType, SignedStatement, Subject},
+    cose::{ContentType, Header, SignedStatement, Subject},
     format::Feature,
     key::Thumbprint,
     payload::{Announcement, Payload, fields::Salt, status::Status},
@@ -16,7 +16,12 @@ use attestry_proof::{
 use attestry_store::ledger::{Candidate, EntryRecord};
 use uuid::Uuid;
 
-use super::{Kernel, own_ids::own_id, sealing::record_id, state::Changes};
+use super::{
+    Kernel,
+    own_ids::{is_own_id, own_id},
+    sealing::record_id,
+    state::Changes,
+};
 use crate::ServiceError;
 
 /// The subject of the records about a submission, or about the log itself.
@@ -85,6 +90,24 @@ impl Kernel {
             Some(Payload::Status(exact)) => exact,
             _ => published,
         })
+    }
+
+    /// The payload of an entry, if that is a record of an exact status.
+    pub(crate) async fn status_record(
+        &self,
+        index: LeafIndex,
+        header: &Header,
+    ) -> Result<Option<Vec<u8>>, ServiceError> {
+        let Subject::Submission(id) = header.subject else { return Ok(None) };
+        let may_be_one = header.content_type.is_sealed()
+            && is_own_id(id)
+            && self.log.service_key(header.issuer).is_some()
+            && !self.format().await?.supports(Feature::Recall);
+        if !may_be_one {
+            return Ok(None);
+        }
+        let payload = self.payload_of(id, index).await?.map(|(bytes, _)| bytes);
+        Ok(payload.filter(|it| TypedRecord::read(it, header).and_then(|it| it.status()).is_some()))
     }
 
     /// The clearance decisions about a submission that are in records, each with its position.

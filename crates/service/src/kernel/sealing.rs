@@ -1,12 +1,10 @@
 //! Under whose key a payload is sealed: what goes with the content when it is erased, and what stays
 //! as the record of it.
 
-use attestry_proof::{cose::Subject, hash::Hash, payload::Payload};
+use attestry_proof::{cose::Subject, payload::Payload};
 use uuid::Uuid;
 
 use super::own_ids::own_id;
-
-const RECORD_LABEL: &[u8] = b"attestry/record/v1";
 
 /// Id under whose key payloads about a subject are sealed, and wait for their statement. About a key
 /// it is the first half of its thumbprint, so that it can be found again and erased by itself.
@@ -42,10 +40,7 @@ pub fn sealing_id(subject: Subject, payload: &Payload) -> Uuid {
 /// Id of the record about a submission.
 #[must_use]
 pub fn record_id(submission: Uuid) -> Uuid {
-    let digest = Hash::of_parts(&[RECORD_LABEL, submission.as_bytes()]);
-    let mut id = [0; 16];
-    id.copy_from_slice(&digest.0[..16]);
-    own_id(id)
+    attestry_proof::record::subject_for(submission)
 }
 
 #[cfg(test)]

@@ -199,7 +199,7 @@ impl RegistrationService {
             FollowUp::Withdrawn(submission) => {
                 left_for_later(submission, self.clearance.answer_withdrawal(submission).await);
             }
-            FollowUp::Suspend(hold) => {
+            FollowUp::HoldChanged(hold) => {
                 left_for_later(hold, Box::pin(self.clearance.check_statuses()).await.map(drop));
             }
             FollowUp::MoveCase(case) => {
@@ -268,8 +268,8 @@ enum FollowUp {
     Publish(Uuid),
     /// Publish a status, even if the withdrawal changed nothing.
     Withdrawn(Uuid),
-    /// Publish a first page of a new hold's suspensions, so that a purge right after it keeps those members.
-    Suspend(Uuid),
+    /// Publish a first page of the statuses that change when a hold begins or ends, so that a purge right after it obeys them.
+    HoldChanged(Uuid),
     /// Move a case on because of what was said in it.
     MoveCase(Uuid),
     /// Publish the recalls of a case that now asks recipients to delete its content.
@@ -286,7 +286,9 @@ fn needs_follow_up(effect: &Effect) -> Option<FollowUp> {
             Some(FollowUp::Publish(*submission))
         }
         Effect::Withdraw { submission, .. } => Some(FollowUp::Withdrawn(*submission)),
-        Effect::PlaceHold { hold, .. } => Some(FollowUp::Suspend(*hold)),
+        Effect::PlaceHold { hold, .. } | Effect::ReleaseHold(hold) => {
+            Some(FollowUp::HoldChanged(*hold))
+        }
         Effect::Party(PartyChange::Counter { case, moves: true, .. }) => {
             Some(FollowUp::MoveCase(*case))
         }

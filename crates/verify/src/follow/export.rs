@@ -1,9 +1,10 @@
 //! A log's entries in one file, from which the state is built offline.
 //!
 //! After the first line come frames, each preceded by its length (32 bits, big-endian): the successions as JSON, the
-//! checkpoint, then each entry bundle followed by the public payloads that [`Follower::take`] asks for.
+//! checkpoint, then each entry bundle followed by the public payloads that [`Follower::take`] asks for. Last come the
+//! typed records with exact statuses, if the log has any. Earlier verifiers stop before those.
 
-use std::io::{self, Read, Write};
+use std::io::{self, BufRead as _, Read, Write};
 
 use attestry_proof::log::tile::{MAX_BUNDLE_BYTES, parse_bundle};
 use attestry_proof::log::trust::TrustPolicy;
@@ -50,6 +51,12 @@ pub(crate) fn read(mut from: impl Read, policy: &TrustPolicy) -> Result<Follower
         }
     }
     known.settle(&note, &policy)?;
+    let mut records = io::BufReader::new(from);
+    while !records.fill_buf().map_err(|_| damaged())?.is_empty() {
+        if !known.apply_record(&read_frame(&mut records)?) {
+            return Err(damaged());
+        }
+    }
     Ok(known)
 }
 

@@ -72,7 +72,8 @@ impl Words {
             .entry(submission)
             .and_modify(|known| {
                 known.was_taken_back |= was_taken_back;
-                if index > known.index {
+                // A followed log may know of a recall that the same public status could not express.
+                if (index, disposition) > (known.index, known.disposition) {
                     (known.index, known.status, known.disposition) = (index, status, disposition);
                 }
             })

@@ -95,6 +95,8 @@ async fn proof(
 
 /// Get the transparent statement: the entry with a receipt, a checkpoint proof and the signer's key
 /// attached.
+///
+/// At format version 1, a typed record that holds an exact status also has its payload attached.
 #[utoipa::path(
     get, path = "/api/v1/entries/{index}/statement", tag = "Entries",
     params(("index" = u64, Path, description = "Position"), Wait),
@@ -121,7 +123,7 @@ async fn transparent_statement(
         receipts: vec![app.service.log().receipt(index).await.map_err(ServiceError::from)?],
         issuer_key: Some(issuer_key),
         log_proof: Some(checkpointed_proof(&app, index, wait.wait).await?),
-        payload: None,
+        payload: app.service.status_record(index, statement.header()).await?,
     };
     let bytes = attachments.encode(&statement).map_err(ServiceError::from)?;
     Ok(([(header::CONTENT_TYPE, HeaderValue::from_static(COSE))], bytes).into_response())

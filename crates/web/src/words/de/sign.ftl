@@ -21,7 +21,7 @@ sign-done-hint = Ihr Browser hat jede Quittung bis zur Wurzel verfolgt, die das 
 # Taking consent back
 
 withdraw = Einwilligung widerrufen
-withdraw-lead = Sobald Sie signieren, darf Ihre Arbeit für die gewählten Zwecke nicht mehr genutzt werden. Das lässt sich nicht rückgängig machen.
+withdraw-lead = Sobald Sie signieren, darf Ihre Arbeit für die gewählten Zwecke nicht mehr genutzt werden. Ein Widerruf für alle Zwecke ist endgültig. Einen einzelnen Zweck können Sie nur durch eine Änderung der Einreichung wieder freigeben.
 withdraw-scope = Einwilligung widerrufen für
 withdraw-everything = Alle Zwecke
 withdraw-only = Nur diese Zwecke:

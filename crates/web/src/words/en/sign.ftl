@@ -21,7 +21,7 @@ sign-done-hint = Your browser verified each receipt against the log’s signed r
 # Taking consent back
 
 withdraw = Withdraw consent
-withdraw-lead = As soon as you sign, your work may no longer be used for the purposes that you select. You cannot undo this.
+withdraw-lead = As soon as you sign, your work may no longer be used for the purposes that you select. A withdrawal for all purposes is final. A single purpose can be granted again only by amending the submission.
 withdraw-scope = Withdraw consent for
 withdraw-everything = All purposes
 withdraw-only = Only these purposes:
