@@ -32,6 +32,12 @@ fn the_engine_reads_a_screenshot() {
     let texts: Vec<&str> = lines.iter().map(|line| line.text.as_str()).collect();
     assert_eq!(texts, ["Project Globodyne"]);
     assert!(lines[0].confidence > 50 && lines[0].place[2] > 100);
+    // The same process reads on, and no image affects the next.
+    let blank = Gray { width: 40, height: 40, pixels: vec![255; 1600] };
+    assert_eq!(
+        [engine.lines(&blank), engine.lines(&screenshot("words.pgm"))],
+        [Ok(Vec::new()), Ok(lines)]
+    );
 }
 
 #[test]
@@ -192,7 +198,7 @@ fn a_program_that_is_not_there_is_told_at_the_start() {
     assert!(matches!(refused, Err(OfficeError::NoProgram { .. })), "{refused:?}");
 }
 
-/// A model whose program is a script. The script can write to its folder, `$2`.
+/// A model whose program is a script.
 fn scripted_model(root: &Path, script: &str) -> attestry_connectors::names::Model {
     use std::os::unix::fs::PermissionsExt as _;
     let (folder, source) = (root.join("names"), root.join("script"));
@@ -210,15 +216,14 @@ fn scripted_model(root: &Path, script: &str) -> attestry_connectors::names::Mode
 #[test]
 fn the_name_model_reads_a_repeated_line_once() {
     let root = tempfile::tempdir().unwrap();
-    let script =
-        r#"while read -r l; do [ -z "$l" ] || { echo "$l" >>"$2/read"; echo 0,3,PER; }; done"#;
+    let script = r#"n=0; while read -r l; do [ -z "$l" ] || { n=$((n+1)); echo 0,$n,PER; }; done"#;
     let model = scripted_model(root.path(), script);
     let ranges = |text: &str| -> Vec<_> {
         model.names(text).unwrap().into_iter().map(|name| name.range).collect()
     };
-    assert_eq!(ranges("Zyx a\n\nZyx a\nQorp"), [0..3, 7..10, 13..16]);
-    assert_eq!(ranges("Qorp\nZyx a"), [0..3, 5..8]);
-    assert_eq!(fs::read_to_string(model.folder().join("read")).unwrap(), "Qorp\nZyx a\n");
+    assert_eq!(ranges("Zyx a\n\nZyx a\nQorp"), [0..2, 7..9, 13..14]);
+    // Each name is as long as the number of lines that the model has read.
+    assert_eq!(ranges("Qorp\nZyx a\nNew"), [0..1, 5..7, 11..14]);
     assert_eq!(model.failure(), None);
 }
 

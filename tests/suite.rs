@@ -13,6 +13,7 @@ mod fuzz;
 mod processes;
 mod store;
 mod support;
+mod workers;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -6,7 +6,7 @@ use clap::Command;
 const GROUPS: [(&str, &[&str]); 9] = [
     ("Getting started", &["demo", "trust", "key", "enroll", "login", "logout", "completions"]),
     ("Contractors", &["scrub", "model", "submit", "status", "withdraw"]),
-    ("Reviewers", &["review", "clear"]),
+    ("Reviewers", &["review", "clear", "reread"]),
     ("Legal officers", &["case", "search", "hold", "export", "waive", "ban"]),
     ("Rights holders", &["notice"]),
     ("Dataset consumers", &["release", "check", "use", "sync", "removals", "purge", "webhook"]),

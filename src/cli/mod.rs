@@ -38,6 +38,7 @@ mod purge;
 mod recover_admin;
 mod register;
 mod release;
+mod reread;
 mod restore;
 mod review;
 mod scrub;
@@ -54,6 +55,7 @@ mod verify;
 mod webhook;
 mod withdraw;
 mod witness;
+mod worker;
 
 /// The answers file.
 pub mod answers {
@@ -138,6 +140,8 @@ enum Command {
     Review(review::Arguments),
     /// Request clearance decisions for a submission.
     Clear(review::ClearArguments),
+    /// Have the service read again the files of a submission on which its reader failed.
+    Reread(reread::Arguments),
     /// List or waive the flags that block clearance.
     Waive(flags::Arguments),
     /// Manage bans on files that were erased in a takedown.
@@ -229,6 +233,9 @@ enum Command {
     /// Render a PDF page for the service.
     #[command(hide = true)]
     DrawPage(draw::Arguments),
+    /// Read documents for the service.
+    #[command(hide = true, name = attestry_worker::COMMAND)]
+    Worker(worker::Arguments),
 }
 
 /// Runs the command of this process's arguments.
@@ -259,6 +266,7 @@ pub fn run() -> ExitCode {
         Command::Status(arguments) => status::run(&arguments, &output),
         Command::Review(arguments) => review::run(arguments, &output),
         Command::Clear(arguments) => review::clear(&arguments, &output),
+        Command::Reread(arguments) => reread::run(&arguments, &output),
         Command::Waive(arguments) => flags::waive(&arguments, &output),
         Command::Ban(command) => ban::run(&command, &output),
         Command::Withdraw(arguments) => withdraw::run(arguments, &output),
@@ -287,18 +295,19 @@ pub fn run() -> ExitCode {
         Command::Bench(command) => attestry_bench::run(command, &output),
         Command::Completions(shell) => Ok(completions::run(&shell, Arguments::command(), &output)),
         Command::DrawPage(arguments) => draw::run(&arguments),
+        Command::Worker(arguments) => worker::run(&arguments),
     };
-    match result {
-        Ok(code) => code,
-        Err(failure) => output.fail(&failure),
-    }
+    output.finish(result)
 }
 
 /// Prints help and version to standard output, errors to standard error; in JSON mode errors are an object.
 fn unusable(error: &clap::Error) -> ExitCode {
     if !error.use_stderr() {
-        let _printed = error.print();
-        return ExitCode::SUCCESS;
+        return match error.print() {
+            Err(lost) if lost.kind() != std::io::ErrorKind::BrokenPipe => Output::new(false)
+                .fail(&Failure::usage(format!("standard output could not be written: {lost}"))),
+            _ => ExitCode::SUCCESS,
+        };
     }
     if std::env::args_os().any(|argument| argument == "--json") {
         return Output::new(true).fail(&Failure::usage(error.render().to_string().trim()));

@@ -27,6 +27,7 @@ use attestry_service::{
     Service, intake::browser_module::BrowserModule, jobs::Tick, kernel::quotas::Quotas,
 };
 use attestry_terminal::stop_signal;
+use attestry_worker::Confinement;
 
 use super::{
     block_on,
@@ -57,6 +58,12 @@ pub struct Arguments {
     /// Do not scan submissions. Programs that require a scan then cannot clear new submissions.
     #[arg(long)]
     no_scan: bool,
+    /// Memory limit of each worker process that reads documents.
+    #[arg(long, value_name = "MIB", default_value_t = 2048, value_parser = clap::value_parser!(u32).range(256..))]
+    worker_memory_mib: u32,
+    /// Processor time for reading one small file. Each MiB adds a twelfth, and attachments of notices get a quarter.
+    #[arg(long, value_name = "SECONDS", default_value_t = 120, value_parser = clap::value_parser!(u32).range(1..=86_400))]
+    worker_cpu_seconds: u32,
     /// Path to LibreOffice's soffice, or a script that sandboxes it. Enables page previews of
     /// Office files for reviewers.
     #[arg(long, value_name = "FILE")]
@@ -128,6 +135,9 @@ pub struct Arguments {
     /// Submissions that each contractor may have begun and not signed.
     #[arg(long, value_name = "COUNT", default_value_t = Quotas::default().drafts, value_parser = clap::value_parser!(u32).range(1..))]
     max_drafts: u32,
+    /// Storage for the attachments of all notices that no officer has taken up yet.
+    #[arg(long, value_name = "MIB", default_value_t = 2048)]
+    max_attachments_mib: u32,
     /// Unsigned drafts that each service account may have. 0 is no limit.
     #[arg(long, value_name = "COUNT", default_value_t = 100_000)]
     max_portal_drafts: u64,
@@ -205,7 +215,13 @@ async fn open(
         witnesses: witnesses.transpose()?,
     };
     let tick = Tick::every(Duration::from_millis(arguments.job_interval));
-    let backends = backends.with_new_log_format(arguments.format_version);
+    let backends =
+        backends.with_new_log_format(arguments.format_version).with_mail_file(arguments.mail);
+    let backends = backends.with_workers(attestry_worker::Settings {
+        program: Some(this_program()),
+        memory_bytes: u64::from(arguments.worker_memory_mib) << 20,
+        cpu_time: Duration::from_secs(arguments.worker_cpu_seconds.into()),
+    });
     let listening = app::start_on(storage, backends, identity, &listen, tick).await?;
     let format = listening.service().format_version().await?;
     if arguments.format_version.is_some_and(|asked| asked != format) {
@@ -213,6 +229,7 @@ async fn open(
             "--format-version applies only to a new log, and this one stays at version {format}; see: attestry format --help"
         );
     }
+    listening.service().set_attachment_bytes_max(u64::from(arguments.max_attachments_mib) << 20);
     listening.service().set_quotas(Quotas {
         requests_per_second: NonZeroU32::new(arguments.max_requests_per_second),
         stored_bytes: Some(arguments.max_stored_mib.saturating_mul(1 << 20))
@@ -228,9 +245,45 @@ async fn open(
     Ok(if arguments.oidc_trust_email { listening.trusting_provider_addresses() } else { listening })
 }
 
+/// On Linux, it stays this version after an update has replaced the file.
+fn this_program() -> PathBuf {
+    let running = PathBuf::from("/proc/self/exe");
+    if running.exists() {
+        running
+    } else {
+        std::env::current_exe().unwrap_or_else(|_| "attestry".into())
+    }
+}
+
+/// How the processes that read documents are confined. Anything short of full confinement is also logged.
+async fn confinement(service: &Service) -> String {
+    let lacking = match service.workers().confinement().await {
+        Ok(Some(Confinement { landlock: true, seccomp: true })) => {
+            if attestry_connectors::ocr::installed().is_none_or(|engine| engine.is_confined()) {
+                return "confined by Landlock and seccomp".to_owned();
+            }
+            "confined, except tesseract, which does not start under Landlock and seccomp".to_owned()
+        }
+        Ok(Some(Confinement { seccomp: true, .. })) => {
+            "confined by seccomp only; this system lacks Landlock".to_owned()
+        }
+        Ok(Some(Confinement { landlock: true, .. })) => {
+            "confined by Landlock only; this system lacks seccomp".to_owned()
+        }
+        Ok(_) => {
+            "limited in memory and time, but not confined; this system lacks Landlock and seccomp"
+                .to_owned()
+        }
+        Err(error) => format!("{error}; no document can be read"),
+    };
+    tracing::warn!("workers: {lacking}");
+    lacking
+}
+
 async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure> {
     let log = listening.service().log();
     let head = log.head();
+    let workers = confinement(listening.service()).await;
     let invitation = listening.first_invitation().await.map_err(start_failure)?;
     output.line(format_args!("attestry is serving {} at {}", log.origin(), listening.base_url()));
     output.line(format_args!("  entries      {}", head.size));
@@ -244,6 +297,7 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     output.line(format_args!("  log key      {}", log.verifier_key()));
     output.line(format_args!("  fingerprint  {}", super::trust::fingerprint(log.verifier_key())));
     output.line(format_args!("  API          {}/docs", listening.base_url()));
+    output.line(format_args!("  workers      {workers}"));
     if !listening.service().has_name_model() {
         output.line("  name model   none, so scans may miss names; run: attestry model install");
     }
@@ -265,6 +319,7 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
         "url": listening.base_url(),
         "entries": head.size.0,
         "format_version": format,
+        "workers": workers,
         "node": listening.service().is_node(),
         "log_key": log.verifier_key().to_string(),
         "fingerprint": super::trust::fingerprint(log.verifier_key()),

@@ -44,7 +44,7 @@ pub struct StorageArguments {
     /// data directory.
     #[arg(long, value_name = "URL")]
     database: Option<String>,
-    /// File with the database password. Default: the variable ATTESTRY_DATABASE_PASSWORD.
+    /// File with the database password, read again when it is refused. Default: the variable ATTESTRY_DATABASE_PASSWORD.
     #[arg(long, value_name = "FILE", requires = "database")]
     database_password_file: Option<PathBuf>,
     /// Bucket for the encrypted files, as s3://BUCKET/PREFIX. The AWS_* variables give the endpoint, region and
@@ -101,7 +101,13 @@ impl StorageArguments {
             None => std::env::var(PASSWORD_VARIABLE).ok().map(Zeroizing::new),
         };
         let password = password.as_ref().map(|password| password.as_str());
-        Address::parse(url, password).map(Some).map_err(Failure::usage)
+        let address = Address::parse(url, password).map_err(Failure::usage)?;
+        Ok(Some(match self.database_password_file.clone() {
+            Some(file) => address.renewing_password(move || {
+                settings::secret(&file, "the database password").ok().map(|it| it.to_string())
+            }),
+            None => address,
+        }))
     }
 
     /// The vault, the guard and the root key that were named, without a database. No request is sent.

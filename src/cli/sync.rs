@@ -5,8 +5,9 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_proof::payload::recall::{Disposition, Recall};
 use attestry_proof::payload::withdrawal::Purpose;
-use attestry_sdk::sync::{Synced, export_log, sync};
+use attestry_sdk::sync::{Synced, export_log, sync_and_report};
 use attestry_terminal::{block_on, show_progress};
 
 use super::{
@@ -59,9 +60,18 @@ fn export_entries(out: &Path, caller: &Caller, output: &Output) -> Result<ExitCo
 fn update(state: &Path, arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let synced = block_on(async {
         let client = arguments.caller.connect().await?;
-        Ok(sync(&client, state, arguments.purpose, &show_progress(output)).await?)
+        let report = |synced: &Synced| {
+            print(synced, arguments, output);
+            output.require_written()
+        };
+        Ok(sync_and_report(&client, state, arguments.purpose, &show_progress(output), report)
+            .await?)
     })?;
-    let Synced { from, size, changed, not_usable, suspended, recalled, .. } = &synced;
+    Ok(if synced.unread.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(REFUSED) })
+}
+
+fn print(synced: &Synced, arguments: &Arguments, output: &Output) {
+    let Synced { from, size, changed, not_usable, suspended, recalled, .. } = synced;
     match synced.unread.first() {
         None => output.good(format_args!("read entries {from} to {size}, with none missing")),
         Some(first) => output.caution(format_args!(
@@ -72,14 +82,15 @@ fn update(state: &Path, arguments: &Arguments, output: &Output) -> Result<ExitCo
     }
     for (id, change) in changed {
         let (status, purposes) = (&change.status, listed(change.status.purposes()));
-        let only = if purposes.is_empty() { purposes } else { format!(" for {purposes} only") };
+        let only = match status.purposes().count() {
+            0 => purposes,
+            count => {
+                format!(" for {purposes}{}", if count < Purpose::ALL.len() { " only" } else { "" })
+            }
+        };
         output.line(format_args!("  {id}  {}{only}  since entry {}", status.status, status.index));
         for (disposition, purposes) in &change.dispositions {
-            let scope = if purposes.len() == Purpose::ALL.len() {
-                String::new()
-            } else {
-                format!(" (releases for {})", listed(purposes.iter().copied()))
-            };
+            let scope = scope(*disposition, purposes, &change.recalls);
             output.line(format_args!("    {disposition}{scope}: {}", disposition.instruction()));
         }
     }
@@ -91,8 +102,25 @@ fn update(state: &Path, arguments: &Arguments, output: &Output) -> Result<ExitCo
         None => output
             .line("  no witness cosigned this checkpoint, so there is no proof that it is recent"),
     }
-    output.json(&synced);
-    Ok(if synced.unread.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(REFUSED) })
+    output.json(synced);
+}
+
+/// The releases to which a disposition applies; nothing if it applies to all.
+fn scope(disposition: Disposition, purposes: &[Purpose], recalls: &[Recall]) -> String {
+    if recalls.is_empty() && purposes.len() == Purpose::ALL.len() {
+        return String::new();
+    }
+    let with_limit =
+        |purpose: &Purpose| match (recalls.iter().find(|it| it.purpose == *purpose), disposition) {
+            (Some(recall), Disposition::Recalled) => {
+                format!("{purpose} up to entry {}", recall.before.saturating_sub(1))
+            }
+            (Some(recall), Disposition::Suspended) => {
+                format!("{purpose} after entry {}", recall.before.saturating_sub(1))
+            }
+            (None, _) => purpose.to_string(),
+        };
+    format!(" (releases for {})", Vec::from_iter(purposes.iter().map(with_limit)).join(", "))
 }
 
 fn listed(purposes: impl Iterator<Item = Purpose>) -> String {

@@ -67,11 +67,13 @@ mod timestamps;
 mod tls;
 mod trust;
 mod typeset;
+mod unwritable;
 mod uses;
 mod verify;
 mod web;
 mod witness_server;
 mod witnesses;
+mod workers;
 
 use crate::support::{kept, postgres as cluster, s3, transit, witness};
 use attestry_testing::authority;

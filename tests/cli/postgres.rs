@@ -133,3 +133,19 @@ fn a_wrong_database_is_refused_before_anything_is_written() {
     attestry(&with(&serve, &options)).exits(USAGE).says("its keys are not in");
     assert_eq!(names(directory.path()), [""; 0]);
 }
+
+#[test]
+fn a_rotated_password_needs_no_restart() {
+    let server = Server::start();
+    let options = server.options("ledger");
+    let scene = Scene::with(&with(&[], &options));
+    server.cluster.run("ALTER ROLE attestry PASSWORD 'rotated'");
+    fs::write(server.password.path(), "rotated\n").unwrap();
+    server.cluster.run(
+        "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE usename = 'attestry'",
+    );
+    let invite = || scene.run("admin", &["invite", "--role", "contractor"]);
+    crate::support::wait::until("a write with the new password", || {
+        (invite().code == DONE).then_some(())
+    });
+}

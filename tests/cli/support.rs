@@ -186,6 +186,10 @@ impl Service {
         Self { child, announced, stdout, data: data.to_owned() }
     }
 
+    pub fn id(&self) -> u32 {
+        self.child.id()
+    }
+
     pub fn url(&self) -> &str {
         self.announced["url"].as_str().unwrap()
     }

@@ -147,3 +147,27 @@ async fn pgbouncer_is_refused_in_transaction_mode_before_any_lock_and_works_in_s
     assert_eq!(stores.ledger().head().await.unwrap(), None);
     stores.close().await;
 }
+
+/// As after a failover or a lost route: the open connections say nothing more, and new ones work.
+async fn writes_resume_after_a_silence(commit_arrives: bool) {
+    let site = Site::start(Engine::Postgres, Stores::Local).await;
+    let (mut observer, cleared) = (Observer::of(&site), &site.cast.cleared);
+    let proxy = &site.database.postgres().unwrap().proxy;
+    proxy.silence_at_next_commit(commit_arrives);
+    let started = std::time::Instant::now();
+    while proxy.will_lose_commit() {
+        observer.attest(&site).await;
+    }
+    eventually("a withdrawal", async || observer.withdraw(&site, cleared[0]).await.then_some(()))
+        .await;
+    println!("writes resumed after {:.0?}", started.elapsed());
+    assert!(observer.hold(&site, cleared[1]).await);
+    site.health_becomes(200).await;
+    observer.check_reads(&site).await;
+    assert!(observer.is_on(&site.database.leaves().await));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_database_goes_silent_before_or_after_a_commit() {
+    tokio::join!(writes_resume_after_a_silence(true), writes_resume_after_a_silence(false));
+}

@@ -7,6 +7,7 @@ mod failover;
 mod fixture;
 mod guards;
 mod kill;
+mod limits;
 mod observer;
 mod outages;
 mod people;

@@ -30,6 +30,8 @@ enum Fault {
     Crash,
     Guard,
     LostCommit,
+    /// Only in the long sweep, because each takes up to half a minute.
+    Silence,
     Vault,
     KeyService,
 }
@@ -93,6 +95,7 @@ struct Schedule {
     /// The node that requests go to.
     node: usize,
     injected: BTreeSet<Fault>,
+    is_in_sweep: bool,
     /// The entries that were there before each rollback.
     former_leaves: Vec<Vec<Hash>>,
 }
@@ -104,6 +107,7 @@ async fn run(seed: u64, (engine, stores): (Engine, Stores)) -> (BTreeSet<Fault>,
     site.database.save().await;
     let (observer, numbers) = (Observer::of(&site), Numbers(seed));
     let mut it = Schedule {
+        is_in_sweep: seed >= 10,
         site,
         observer,
         numbers,
@@ -147,6 +151,9 @@ impl Schedule {
 
     /// Does one piece of work under a fault, and ends the fault. Returns whether the service has stopped for lost entries.
     async fn step(&mut self, step: usize, fault: Option<Fault>) -> bool {
+        let is_silence =
+            fault == Some(Fault::LostCommit) && self.is_in_sweep && step.is_multiple_of(4);
+        let fault = if is_silence { Some(Fault::Silence) } else { fault };
         self.injected.extend(fault);
         let guard_file = self.site.home.path().join("data.guard/head");
         let refusal = self.pick(&[Refusal::Everything, Refusal::Writes, Refusal::Acknowledgments]);
@@ -159,6 +166,13 @@ impl Schedule {
             (Some(Fault::LostCommit), _) => {
                 self.site.database.postgres().unwrap().proxy.lose_next_commit()
             }
+            (Some(Fault::Silence), _) => self
+                .site
+                .database
+                .postgres()
+                .unwrap()
+                .proxy
+                .silence_at_next_commit(step.is_multiple_of(8)),
             (Some(Fault::Guard), None) => {
                 fs::rename(&guard_file, guard_file.with_extension("away")).unwrap()
             }
@@ -174,11 +188,15 @@ impl Schedule {
         }
         let work = self.choose_work();
         work.run(&self.site, &mut self.observer, step).await;
-        if fault == Some(Fault::LostCommit) {
+        if matches!(fault, Some(Fault::LostCommit | Fault::Silence)) {
             let proxy = &self.site.database.postgres().unwrap().proxy;
             while proxy.will_lose_commit() {
                 self.observer.attest(&self.site).await;
             }
+        }
+        if is_silence {
+            let resumes = async || self.observer.attest(&self.site).await.then_some(());
+            crate::support::wait::eventually("writes to resume", resumes).await;
         }
         self.observer.check_reads(&self.site).await;
 

@@ -13,6 +13,7 @@ pub mod statements;
 pub mod transit;
 pub mod wait;
 pub mod witness;
+pub mod worker;
 
 pub use directory::{ORIGIN, Workshop, identity};
 pub use process::ServiceProcess;

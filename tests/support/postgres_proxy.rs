@@ -1,4 +1,4 @@
-//! The address of a PostgreSQL server, which a test can move to another server, cut, or make lose an answer.
+//! The address of a PostgreSQL server, which a test can move to another server, cut, silence, or make lose an answer.
 
 use std::{
     io,
@@ -26,6 +26,9 @@ struct Shared {
     socket: Mutex<String>,
     cuts: watch::Sender<()>,
     loses_commit: AtomicBool,
+    /// Whether the next commit begins a silence, and whether it still reaches the server.
+    silences_at_commit: Mutex<Option<bool>>,
+    silences: watch::Sender<()>,
 }
 
 impl Proxy {
@@ -37,6 +40,8 @@ impl Proxy {
             socket: Mutex::new(socket),
             cuts: watch::Sender::new(()),
             loses_commit: AtomicBool::new(false),
+            silences_at_commit: Mutex::new(None),
+            silences: watch::Sender::new(()),
         };
         let shared = Arc::new(shared);
         let serving = Arc::clone(&shared);
@@ -64,14 +69,20 @@ impl Proxy {
         self.shared.loses_commit.store(true, Ordering::SeqCst);
     }
 
-    /// Whether that is still to happen.
+    /// From the next batch's commit on, the connections that are open stay open and pass nothing. New ones work.
+    pub fn silence_at_next_commit(&self, reaches_server: bool) {
+        *self.shared.silences_at_commit.lock().unwrap() = Some(reaches_server);
+    }
+
+    /// Whether one of these is still to happen.
     pub fn will_lose_commit(&self) -> bool {
         self.shared.loses_commit.load(Ordering::SeqCst)
+            || self.shared.silences_at_commit.lock().unwrap().is_some()
     }
 }
 
 async fn relay(mut client: TcpStream, shared: Arc<Shared>) -> io::Result<()> {
-    let mut cuts = shared.cuts.subscribe();
+    let (mut cuts, mut silences) = (shared.cuts.subscribe(), shared.silences.subscribe());
     let socket = shared.socket.lock().unwrap().clone();
     let mut server = UnixStream::connect(socket).await?;
     client.set_nodelay(true)?;
@@ -81,6 +92,7 @@ async fn relay(mut client: TcpStream, shared: Arc<Shared>) -> io::Result<()> {
         tokio::select! {
             biased;
             _ = cuts.changed() => return Ok(()),
+            _ = silences.changed() => return cuts.changed().await.map_err(io::Error::other),
             read = client.read(&mut request) => {
                 let sent = &request[..read?];
                 if sent.is_empty() {
@@ -89,7 +101,14 @@ async fn relay(mut client: TcpStream, shared: Arc<Shared>) -> io::Result<()> {
                 // A statement's text is sent only once, when it is prepared.
                 appends |= memmem::find(sent, b"INSERT INTO batches").is_some();
                 is_answer_lost |= appends && sent.ends_with(b"COMMIT\0") && shared.loses_commit.swap(false, Ordering::SeqCst);
-                server.write_all(sent).await?;
+                let is_commit = appends && sent.ends_with(b"COMMIT\0");
+                let reaches_server = shared.silences_at_commit.lock().unwrap().take_if(|_| is_commit);
+                if reaches_server.is_some() {
+                    shared.silences.send_replace(());
+                }
+                if reaches_server != Some(false) {
+                    server.write_all(sent).await?;
+                }
             }
             read = server.read(&mut response) => {
                 let answer = &response[..read?];

@@ -27,6 +27,8 @@ pub struct Backends {
     pub(super) guard: Option<Bucket>,
     pub(super) kek: Option<Kek>,
     pub(super) new_log_format: Option<FormatVersion>,
+    pub(super) workers: attestry_worker::Settings,
+    pub(super) mail_file: Option<PathBuf>,
     instance_credentials: bool,
 }
 
@@ -98,6 +100,20 @@ impl Backends {
     #[must_use]
     pub fn with_new_log_format(self, version: Option<FormatVersion>) -> Self {
         Self { new_log_format: version, ..self }
+    }
+
+    /// Sets where documents are read. The default is on threads of this process.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_workers(self, workers: attestry_worker::Settings) -> Self {
+        Self { workers, ..self }
+    }
+
+    /// Names the mail server's settings file, so that a new password is used without a restart.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_mail_file(self, mail_file: Option<PathBuf>) -> Self {
+        Self { mail_file, ..self }
     }
 
     fn parse(&self, role: BucketRole, setting: &str, url: &str) -> Result<Bucket, RemoteError> {

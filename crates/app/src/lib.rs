@@ -109,6 +109,7 @@ pub struct Application {
     stores: Stores,
     identity: Identity,
     jobs: Runner,
+    mail_file: Option<std::path::PathBuf>,
     /// Held so that no second process uses the data directory.
     _lock: DirectoryLock,
 }
@@ -168,9 +169,16 @@ impl Application {
         match service.and_then(|it| record(storage, &backends, database.as_deref()).map(|()| it)) {
             Ok(service) => {
                 let service = Arc::new(service.with_office_program(office));
-                Self { service, stores, identity, jobs: Runner::new(tick), _lock: lock }
-                    .prepared([upkeep::job(&backends), presence::job(&backends)])
-                    .await
+                Self {
+                    service,
+                    stores,
+                    identity,
+                    jobs: Runner::new(tick),
+                    mail_file: backends.mail_file.clone(),
+                    _lock: lock,
+                }
+                .prepared([upkeep::job(&backends), presence::job(&backends)])
+                .await
             }
             Err(error) => {
                 // Closing removes the write-ahead log, which would mask a ledger that is copied here afterwards.
@@ -223,7 +231,9 @@ impl Application {
         let public_entries = identity.entries == EntriesAccess::Public;
         let service = Service::new(log, ledger, vault, policies, clock, entropy, public_entries);
         let service = service.with_picture_reader(ocr::engine()).with_disk(Disk::of(&storage.data));
-        Ok(service.with_page_drawer(PageDrawer::of_this_program()))
+        Ok(service
+            .with_workers(backends.workers.clone())
+            .with_page_drawer(PageDrawer::of_this_program()))
     }
 
     /// Runs start-up work before serving. On failure, closes every file, so that the next start
@@ -270,6 +280,7 @@ impl Application {
         };
         self.service.set_public_url(&base_url);
         let courier = listen.mail.clone().map(Courier::new).transpose()?;
+        let courier = courier.map(|it| it.renewing_login(self.mail_file.clone()));
         self.jobs.start(&self.service, Job::mail(courier));
         let caller = Caller::new(listen.webhooks).map_err(StartError::Webhooks)?;
         self.jobs.start(&self.service, Job::webhooks(caller));

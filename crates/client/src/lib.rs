@@ -602,6 +602,23 @@ impl Client {
         let path = format!("/api/v1/submissions/{id}/clearance");
         self.send_json(Method::POST, &path, &ClearRequest { purposes }).await
     }
+
+    /// Has the service read again the files of a submission on which its reader failed.
+    ///
+    /// # Errors
+    /// A [`Failure`] if this key may not read them.
+    #[doc(hidden)]
+    pub async fn reread(
+        &self,
+        id: Uuid,
+    ) -> Result<attestry_api::intake::submissions::RereadInfo, Failure> {
+        self.send_json(
+            Method::POST,
+            &format!("/api/v1/submissions/{id}/reread"),
+            &serde_json::json!({}),
+        )
+        .await
+    }
 }
 
 fn root_cause(error: &(dyn std::error::Error + 'static)) -> String {

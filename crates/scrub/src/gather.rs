@@ -18,7 +18,7 @@ const CELLS_MAX: usize = 20_000;
 const WORKBOOK: &str = "xl/workbook.xml";
 
 /// The text of a file.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Shown {
     /// What a reader of the file sees, in its order.
     pub passages: Vec<Passage>,
@@ -37,7 +37,7 @@ impl Shown {
 }
 
 /// A piece of a text.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Passage {
     /// Lines as they stand.
     Lines(String),
@@ -56,7 +56,7 @@ pub enum Passage {
 }
 
 /// Cells of a sheet, or of a table within a text.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Table {
     /// Letters of the columns in which something stands; none for a table within a text.
     pub columns: Vec<String>,

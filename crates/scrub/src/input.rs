@@ -80,6 +80,19 @@ impl Unit<'_> {
     pub fn name(&self) -> &str {
         &self.name
     }
+
+    /// The names of all its files.
+    #[doc(hidden)]
+    pub fn file_names(&self) -> impl Iterator<Item = &str> {
+        self.files.iter().chain(self.repositories.values().flatten()).map(|file| file.name.as_str())
+    }
+
+    /// Whether it has a repository, and not just one file.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_repository(&self) -> bool {
+        !self.repositories.is_empty()
+    }
 }
 
 impl<'c> From<File<'c>> for Unit<'c> {

@@ -8,8 +8,11 @@ use serde::Serialize;
 
 use crate::report::Reason;
 
+/// Most bytes by which the cells of a workbook may exceed its sheets by repeating shared strings.
+pub(crate) const SHARED_TEXT_BYTES_MAX: usize = 64 << 20;
+
 /// Bounds of one scan.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Limits {
     /// Most containers inside each other; the outermost file counts as 1.
@@ -56,11 +59,30 @@ pub(crate) struct Budget {
     entries: u64,
     /// Unpacked so far. Streams inside each other count into it while they are read.
     bytes: Arc<AtomicU64>,
+    /// What PDF pages may still do, in operators and glyphs. It is negative once they have done more.
+    page_work: i64,
 }
+
+/// What the PDF pages of a file may do, however small it is, and how much more for each byte of PDF.
+const PAGE_WORK: (i64, i64) = (10_000_000, 10);
 
 impl Budget {
     pub(crate) fn new(limits: Limits) -> Self {
-        Self { limits, entries: 0, bytes: Arc::default() }
+        Self { limits, entries: 0, bytes: Arc::default(), page_work: PAGE_WORK.0 }
+    }
+
+    /// Allows for the pages of a PDF file of this length.
+    pub(crate) const fn allow_pages(&mut self, bytes: usize) {
+        self.page_work = self.page_work.saturating_add((bytes as i64).saturating_mul(PAGE_WORK.1));
+    }
+
+    pub(crate) const fn count_page(&mut self, work: usize) {
+        self.page_work = self.page_work.saturating_sub(work as i64);
+    }
+
+    /// Whether a further page may be read. Pages that share their content can each take as long as a whole file.
+    pub(crate) const fn has_room_for_pages(&self) -> bool {
+        self.page_work >= 0
     }
 
     pub(crate) const fn limits(&self) -> &Limits {

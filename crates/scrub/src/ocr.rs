@@ -24,7 +24,7 @@ pub struct Gray {
 }
 
 /// One line of text in a picture.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Line {
     /// Its words, with spaces between.
     pub text: String,
@@ -35,7 +35,7 @@ pub struct Line {
 }
 
 /// A line with the positions of its words.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct LineWithWords {
     /// The line.
     pub line: Line,
@@ -44,7 +44,7 @@ pub struct LineWithWords {
 }
 
 /// Why an engine has no answer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Error, serde::Serialize, serde::Deserialize)]
 pub enum OcrError {
     /// It is not there or does not start.
     #[error("the OCR engine did not start")]

@@ -8,7 +8,9 @@ use thiserror::Error;
 use crate::finding::Severity;
 
 /// What a name refers to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize,
+)]
 #[non_exhaustive]
 pub enum Label {
     /// A person.
@@ -20,7 +22,7 @@ pub enum Label {
 }
 
 /// A name in a text.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Name {
     /// Its bytes in the text.
     pub range: Range<usize>,

@@ -1,6 +1,6 @@
 //! What a scan says: what was read, what was not, and what was found.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 use serde_json::Value;
@@ -20,13 +20,17 @@ pub const TOOL: &str = "attestry-scrub";
 
 /// Version of the tool in reports. The number after `+` rises whenever the same files and rules give another report,
 /// so that the service does not take an older client's report for a false one. It does not follow the program's version.
-const VERSION: &str = "0.1.0+4";
+const VERSION: &str = "0.1.0+5";
+
+/// The rule of a finding which says that the process that read a file failed.
+#[doc(hidden)]
+pub const READER_FAILED: &str = "file.reader-failed";
 
 /// Domain tag that starts the bytes hashed into the id of something not read.
 const NOT_READ_ID_TAG: &[u8] = b"attestry/scrub-not-read/v1";
 
 /// A file that was scanned.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Input {
     /// Its name.
@@ -39,7 +43,7 @@ pub struct Input {
 }
 
 /// A file, or a part of one, that was read.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Read {
     /// Names from the outermost file inwards.
@@ -53,7 +57,7 @@ pub struct Read {
     pub encoding: Option<Encoding>,
     /// How many it stands for: one, or all beyond those that are listed one by one, with the path of
     /// the file around them and their length together.
-    #[serde(skip_serializing_if = "is_one")]
+    #[serde(default = "one", skip_serializing_if = "is_one")]
     pub count: u64,
 }
 
@@ -98,6 +102,25 @@ impl Encoding {
 impl Serialize for Encoding {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(&self.name())
+    }
+}
+
+impl<'de> serde::Deserialize<'de> for Encoding {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let name = String::deserialize(deserializer)?;
+        let legacy =
+            encoding_rs::Encoding::for_label(name.as_bytes()).map(|it| Self::Legacy(it.name()));
+        let known = [
+            Self::Utf8,
+            Self::Mixed,
+            Self::Utf16Le,
+            Self::Utf16Be,
+            Self::Utf32Le,
+            Self::Utf32Be,
+            Self::Latin1,
+        ];
+        let found = known.into_iter().chain(legacy).find(|it| it.name() == name);
+        found.ok_or_else(|| serde::de::Error::custom("unknown encoding"))
     }
 }
 
@@ -151,7 +174,7 @@ impl Reason {
 }
 
 /// A file, or a part of one, that was not read. Nothing is passed over without such an entry.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NotRead {
     /// Names from the outermost file inwards.
@@ -167,8 +190,12 @@ pub struct NotRead {
     pub id: String,
     /// How many it stands for: one, or all beyond those that are listed one by one, with the path of
     /// what holds them, the kind of the first, and an id made of theirs.
-    #[serde(skip_serializing_if = "is_one")]
+    #[serde(default = "one", skip_serializing_if = "is_one")]
     pub count: u64,
+}
+
+const fn one() -> u64 {
+    1
 }
 
 /// Entries that stand for themselves say nothing of it.
@@ -371,7 +398,7 @@ impl Report {
 }
 
 /// What a scan said about one unit of files, to be put together by [`Report::of`].
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
 pub struct Partial {
     pub(crate) inputs: Vec<Input>,
     pub(crate) read: Vec<Read>,
@@ -380,6 +407,36 @@ pub struct Partial {
 }
 
 impl Partial {
+    /// Whether it is well-formed and about exactly these files. For one that another process made.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_about(&self, names: &[String]) -> bool {
+        let asked = BTreeSet::from_iter(names.iter().map(String::as_str));
+        // A repository is named by its folder.
+        let is_asked = |path: &[String]| {
+            path.first().is_some_and(|outer| {
+                asked.range(outer.as_str()..).next().is_some_and(|name| name.starts_with(outer))
+            })
+        };
+        let is_id = |id: &str| id.len() == 32 && id.bytes().all(|byte| byte.is_ascii_hexdigit());
+        // Far from overflowing when they are added up.
+        let is_small = |number: u64| number < 1 << 40;
+        let is_read = |it: &Read| is_asked(&it.path) && is_small(it.count) && is_small(it.bytes);
+        let is_unread = |it: &NotRead| is_asked(&it.path) && is_id(&it.id) && is_small(it.count);
+        self.inputs.len() == names.len()
+            && self.inputs.iter().map(|it| it.name.as_str()).collect::<BTreeSet<_>>() == asked
+            && self.read.iter().all(is_read)
+            && self.not_read.iter().all(is_unread)
+            && self.findings.iter().all(|it| is_asked(&it.location.path) && is_id(&it.id))
+    }
+
+    /// About how much memory it takes.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn weight(&self) -> usize {
+        (self.read.len() + self.not_read.len()) * 256 + self.findings.len() * 1024
+    }
+
     pub(crate) fn add(&mut self, other: Self) {
         self.inputs.extend(other.inputs);
         self.read.extend(other.read);

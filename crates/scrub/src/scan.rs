@@ -22,10 +22,11 @@ use crate::read::git::{self, WorkTree};
 use crate::read::office::words::{PART_NAME, is_part_name, is_vocabulary};
 use crate::recognize::{RULE_PREFIX, Recognizer};
 use crate::repeats::{self, Values};
-use crate::report::{Encoding, Input, NotRead, Partial, Read, Reason, Report};
+use crate::report::{Encoding, Input, NotRead, Partial, READER_FAILED, Read, Reason, Report};
 use crate::rules::{Notice, RuleSet, Trigger, Wording};
 use crate::search::{Hit, What};
 use crate::stream::Opened;
+use crate::transcript::Transcript;
 use crate::view::Sources;
 use crate::window::in_parallel;
 
@@ -133,6 +134,36 @@ impl Scanner {
         partial
     }
 
+    /// As [`Self::scan_unit`] and [`Self::transcribe`] for one file, which is read once.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn scan_and_transcribe(&self, file: File<'_>, bytes_max: usize) -> (Partial, Transcript) {
+        let mut scan = Scan::new(self);
+        scan.shown = Some(Gathering::of_transcript(bytes_max));
+        let (input, bytes) = scan.take(file);
+        if let Some(bytes) = bytes {
+            let site = Site::outermost(&input.name);
+            scan.held(bytes.len() as u64, |scan| scan.file(&site, &bytes));
+        }
+        let transcript = scan.take_transcript();
+        let (mut partial, values) = scan.finish(vec![input]);
+        partial.findings = repeats::share_ids(partial.findings, &values);
+        (partial, transcript)
+    }
+
+    /// What a report says of a file whose reader failed; `why` is the finding's heading.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn failed_on(&self, input: Input, why: &str) -> Partial {
+        let (mut scan, site) = (Scan::new(self), Site::outermost(&input.name));
+        scan.binding.add(Sha256::new_with_prefix(input.sha256.as_deref().unwrap_or_default()));
+        let what = "Have it read again, or replace it with a smaller or simpler file.";
+        let said = Said { category: Category::File, severity: Severity::High, why, what };
+        scan.found(READER_FAILED, said, scan.at(&site, Notice::Broken), "", 1);
+        scan.not_read(&site, None, Kind::Unknown, Reason::Unreadable);
+        scan.finish(vec![input]).0
+    }
+
     /// Every finding of a unit under an id of its own, with the values.
     pub(crate) fn read_unit(&self, unit: Unit<'_>) -> (Partial, Values) {
         let Unit { files, repositories, .. } = unit;
@@ -227,6 +258,25 @@ impl<'r> From<&'r Wording> for Said<'r> {
     fn from(wording: &'r Wording) -> Self {
         let Wording { category, severity, why, what } = wording;
         Self { category: *category, severity: *severity, why, what }
+    }
+}
+
+/// The heading and advice for something past the limits. `None` for an archive, whose wording is in the rules.
+const fn past_limits(site: &Site, kind: Kind) -> Option<(&'static str, &'static str)> {
+    use Kind::{
+        Bmp, Bzip2, Gif, Gzip, Heic, Jpeg, Png, Rar, SevenZip, Tar, Tiff, Unknown, Webp, Xz, Zip,
+        Zstd,
+    };
+    match kind {
+        Zip | Tar | Gzip | Bzip2 | Xz | Zstd | SevenZip | Rar => None,
+        Unknown if site.depth > 1 => None,
+        Png | Jpeg | Gif | Tiff | Webp | Heic | Bmp => {
+            Some(("Image exceeds the size limits (not scanned)", "Scale it down, or leave it out."))
+        }
+        _ => Some((
+            "File exceeds the limits on size or nesting (not scanned in full)",
+            "Split it into smaller files, or leave it out.",
+        )),
     }
 }
 
@@ -416,7 +466,13 @@ impl<'s> Scan<'s> {
         if let Some(notice) = notice {
             let mut location = self.at(site, notice);
             location.part = part.map(str::to_owned);
-            self.notice(notice, location, "", 1);
+            let mut said = Said::from(self.scanner.rules.wording(notice));
+            if notice == Notice::Bomb
+                && let Some(wording) = past_limits(site, kind)
+            {
+                (said.why, said.what) = wording;
+            }
+            self.found(notice.id(), said, location, "", 1);
         }
         let part = part.map(str::to_owned);
         self.missing.push(NotRead::new(site.path.clone(), part, kind, reason));

@@ -14,7 +14,7 @@ use crate::text::decode;
 const CELL_BYTES: usize = 64;
 
 /// A visible sheet. Rows and columns are counted from 1, and empty ones are left out.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Sheet {
     /// Its name; empty for delimited text.
     pub name: String,
@@ -23,7 +23,7 @@ pub struct Sheet {
 }
 
 /// A row of a [`Sheet`].
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct SheetRow {
     /// The values of its cells, by column.
     pub cells: BTreeMap<u32, String>,
@@ -32,7 +32,7 @@ pub struct SheetRow {
 }
 
 /// Why a file's cells cannot be read.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum SheetsError {
     /// It is neither a spreadsheet nor text.
     NotATable,

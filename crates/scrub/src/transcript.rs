@@ -6,7 +6,7 @@ use crate::gather::{Gathering, is_read};
 use crate::scan::{Scan, Scanner, Site};
 
 /// The text of a file and of the files in it.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[non_exhaustive]
 pub struct Transcript {
     /// What was written to be read, hidden or not, in its order.
@@ -56,14 +56,18 @@ impl Scanner {
         let mut scan = Scan::new(self);
         scan.shown = Some(Gathering::of_transcript(bytes_max));
         scan.file(&Site::outermost(name), bytes);
-        let has_unread = scan.has_unread();
-        let mut transcript = scan.shown.and_then(Gathering::into_transcript).unwrap_or_default();
-        transcript.is_partial |= has_unread;
-        transcript
+        scan.take_transcript()
     }
 }
 
 impl Scan<'_> {
+    pub(crate) fn take_transcript(&mut self) -> Transcript {
+        let mut transcript =
+            self.shown.take().and_then(Gathering::into_transcript).unwrap_or_default();
+        transcript.is_partial |= self.has_unread();
+        transcript
+    }
+
     pub(crate) fn is_transcribing(&self) -> bool {
         self.shown.as_ref().is_some_and(Gathering::is_transcript)
     }

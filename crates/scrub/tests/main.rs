@@ -13,6 +13,7 @@ mod hostile;
 mod html;
 mod leftover;
 mod legacy;
+mod limits;
 mod many;
 mod model;
 mod msg;

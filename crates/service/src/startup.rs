@@ -17,7 +17,9 @@ impl Service {
             let Some(nodes) = self.kernel.ledger.nodes() else {
                 self.repair().await?;
                 self.record_downloads().await?;
-                return self.register_policies().await;
+                self.register_policies().await?;
+                self.publish_pending_statuses().await;
+                return Ok(());
             };
             // Before following the others replaces them.
             let own = self.policies();
@@ -31,8 +33,26 @@ impl Service {
                 Ok(nodes.enter().await?)
             };
             self.kernel.exclusive("startup", enter).await?;
-            self.legal.purge(nodes).await
+            self.legal.purge(nodes).await?;
+            self.publish_pending_statuses().await;
+            Ok(())
         })
+    }
+
+    /// Publishes the recalls that a raise of the format version or a crash has left, before a consumer can ask for them.
+    async fn publish_pending_statuses(&self) {
+        loop {
+            match Box::pin(self.clearance.check_statuses()).await {
+                Ok(true) => {}
+                Ok(false) => return,
+                Err(error) => {
+                    return crate::kernel::setback::note(
+                        "suspensions and recalls could not be checked",
+                        &error,
+                    );
+                }
+            }
+        }
     }
 
     async fn repair(&self) -> Result<(), ServiceError> {

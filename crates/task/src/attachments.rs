@@ -1,6 +1,6 @@
 //! Finds where a prompt refers to files.
 
-use mail_parser::{MessageParser, MimeHeaders as _};
+use mail_parser::MimeHeaders as _;
 
 use crate::paths::{extension, file_name};
 
@@ -46,7 +46,7 @@ pub fn missing<'p, 'f>(prompt: &'p str, paths: impl Iterator<Item = &'f str>) ->
 /// The names of an e-mail's attachments.
 #[must_use]
 pub fn in_mail(bytes: &[u8]) -> Vec<String> {
-    let mail = MessageParser::default().parse(bytes);
+    let mail = crate::mail::parse(bytes);
     let attached = mail.iter().flat_map(|mail| mail.attachments());
     attached.map(|part| part.attachment_name().unwrap_or_default().to_owned()).collect()
 }

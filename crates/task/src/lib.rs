@@ -5,6 +5,8 @@
 
 pub mod attachments;
 pub mod guess;
+#[doc(hidden)]
+pub mod mail;
 pub mod paths;
 pub mod request;
 pub mod rubric;

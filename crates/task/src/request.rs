@@ -2,9 +2,9 @@
 //!
 //! The verifier repeats this to check `tasks.jsonl`, so a change in its results is a change of that format.
 
+use mail_parser::PartType;
 use mail_parser::decoders::charsets::map::charset_decoder;
 use mail_parser::decoders::html::html_to_text;
-use mail_parser::{MessageParser, PartType};
 
 use crate::paths::{Part, extension, file_name};
 
@@ -158,7 +158,7 @@ impl Text {
     fn of(bytes: &[u8], is_mail: bool) -> Option<Self> {
         let (body, has_attachments) = if is_mail {
             let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
-            let mail = MessageParser::default().parse(bytes)?;
+            let mail = crate::mail::parse(bytes).ok()?;
             let parts = mail.text_bodies().filter_map(|part| match &part.body {
                 PartType::Text(text) => Some(text.to_string()),
                 PartType::Html(html) => Some(text_in_html(html)),

@@ -3,8 +3,9 @@
 
 use std::{
     fmt::Display,
-    io::{IsTerminal as _, Write as _},
+    io::{self, IsTerminal as _, Write as _},
     process::ExitCode,
+    sync::OnceLock,
 };
 
 use attestry_client::failure::Failure;
@@ -84,13 +85,38 @@ impl Output {
         if self.color { format!("\u{1b}[{style}m{text}\u{1b}[0m") } else { text.to_owned() }
     }
 
+    /// Fails if anything that was printed is lost. A command calls this before it saves that it has reported something.
+    ///
+    /// # Errors
+    /// The first error in writing to standard output.
+    pub fn require_written(&self) -> Result<(), Failure> {
+        UNWRITTEN.get().map_or(Ok(()), |error| {
+            Err(Failure::usage(format!("standard output could not be written: {error}")))
+        })
+    }
+
+    /// The exit code of a command. A reader that chose to stop early, such as `head`, does not change it.
+    #[must_use]
+    pub fn finish(&self, result: Result<ExitCode, Failure>) -> ExitCode {
+        let was_wanted =
+            UNWRITTEN.get().is_some_and(|error| error.kind() != io::ErrorKind::BrokenPipe);
+        match (result, self.require_written()) {
+            (Ok(_), Err(lost)) if was_wanted => self.fail(&Failure::usage(format!(
+                "{lost}; the command itself has run, so check before you repeat it"
+            ))),
+            (Ok(code), _) => code,
+            (Err(failure), _) => self.fail(&failure),
+        }
+    }
+
     /// Prints a failure to standard error, in JSON mode as an object on standard output too.
     pub fn fail(&self, failure: &Failure) -> ExitCode {
         if self.json {
             self.json(
                 &serde_json::json!({ "error": failure.to_string(), "exit_code": failure.code() }),
             );
-        } else {
+        }
+        if !self.json || UNWRITTEN.get().is_some() {
             let mut stderr = std::io::stderr().lock();
             let _gone = writeln!(stderr, "error: {failure}");
         }
@@ -98,10 +124,15 @@ impl Output {
     }
 }
 
-/// Prints, ignoring errors such as a broken pipe.
+/// The first error in writing to standard output.
+static UNWRITTEN: OnceLock<io::Error> = OnceLock::new();
+
+/// Prints. An error is kept for [`Output::require_written`].
 fn print(text: &str) {
-    let mut stdout = std::io::stdout().lock();
-    let _gone = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());
+    let mut stdout = io::stdout().lock();
+    if let Err(error) = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush()) {
+        UNWRITTEN.get_or_init(|| error);
+    }
 }
 
 /// Removes control characters.

@@ -387,6 +387,20 @@ impl Follower {
         Disposition::of(said, word.allows(Some(purpose)), (purpose, judged_at))
     }
 
+    /// The `recall` member of a submission's newest status.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn recalls(&self, submission: Uuid) -> Option<&[Recall]> {
+        self.recalls.get(&submission).map(Vec::as_slice)
+    }
+
+    /// The position of the last release before an entry.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn last_release_before(&self, index: u64) -> Option<u64> {
+        self.releases.range(..index).next_back().map(|(index, _)| *index)
+    }
+
     /// Keys that were revoked or replaced, and the entries that say so. `None` if what was kept is of a version
     /// that did not look for them: only who reads the log from its beginning knows.
     #[must_use]

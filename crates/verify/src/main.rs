@@ -76,8 +76,7 @@ fn main() -> ExitCode {
     let outcome = outcome.and_then(|report| arguments.write_junit(&report).map(|()| report));
     let code = exit_code(&outcome);
     let mut stdout = std::io::stdout().lock();
-    // A reader that went away is no error of ours, and changes no verdict.
-    let _gone = match &outcome {
+    let written = match &outcome {
         Ok(report) if json => writeln!(stdout, "{}", report.to_json()),
         Ok(report) => {
             let color = stdout.is_terminal() && std::env::var_os("NO_COLOR").is_none();
@@ -89,5 +88,15 @@ fn main() -> ExitCode {
         }
         Err(error) => writeln!(std::io::stderr().lock(), "error: {error}"),
     };
+    // A reader that went away changes no verdict.
+    if let Err(error) = written.and_then(|()| stdout.flush())
+        && error.kind() != std::io::ErrorKind::BrokenPipe
+    {
+        let _gone = writeln!(
+            std::io::stderr().lock(),
+            "error: standard output could not be written: {error}"
+        );
+        return ExitCode::from(2);
+    }
     ExitCode::from(code)
 }

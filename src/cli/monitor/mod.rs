@@ -148,6 +148,7 @@ async fn check(
     // Printed before it is saved: a crash repeats findings and never drops one.
     if is_first || state.follower.size().0 > from {
         report(&state, from, &findings, output);
+        output.require_written()?;
         state.write(path)?;
     }
     Ok(if problems == 0 { Outcome::Clean } else { Outcome::Problems })

@@ -158,6 +158,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/submissions/{id}/records", OPENED),
     ("GET /api/v1/submissions/{id}/pack", OPENED),
     ("GET /api/v1/submissions/{id}/cases", WORK),
+    ("POST /api/v1/submissions/{id}/reread", WORK),
     ("POST /api/v1/submissions/{id}/clearance", WORK),
     ("PUT /api/v1/submissions/{id}/payloads/{sha256}", WRITTEN),
     ("PUT /api/v1/submissions/{id}/manifests/{commitment}", WRITTEN),
@@ -624,6 +625,9 @@ async fn submission(world: &World, route: &str, target: &str, caller: &Caller) -
         "GET /api/v1/submissions/{id}/envelope" => server.get(path("/envelope".into())),
         "GET /api/v1/submissions/{id}/lineage" => server.get(path("/lineage".into())),
         "GET /api/v1/submissions/{id}/cases" => server.get(path("/cases".into())),
+        "POST /api/v1/submissions/{id}/reread" => {
+            server.post(path("/reread".into())).json(&json!({}))
+        }
         "POST /api/v1/submissions/{id}/clearance" => {
             server.post(path("/clearance".into())).json(&json!({ "purposes": ["training"] }))
         }

@@ -47,6 +47,14 @@ impl Server {
         Self::with_entries(EntriesAccess::Members).await
     }
 
+    /// A service whose documents are read by these workers.
+    pub async fn with_workers(workers: attestry_worker::Settings) -> Self {
+        WORKERS.set(workers);
+        let server = Self::start().await;
+        WORKERS.take();
+        server
+    }
+
     pub async fn with_entries(entries: EntriesAccess) -> Self {
         Self::with(entries, None, None).await
     }
@@ -266,6 +274,10 @@ fn listen(oidc: Option<OidcSettings>, witnesses: Option<WitnessSettings>) -> Lis
     }
 }
 
+thread_local! {
+    static WORKERS: std::cell::RefCell<attestry_worker::Settings> = std::cell::RefCell::default();
+}
+
 async fn open(directory: &Path, entries: EntriesAccess) -> (Application, Tick) {
     let storage = Storage::new(directory.join("data"), None);
     let identity = Identity {
@@ -277,7 +289,9 @@ async fn open(directory: &Path, entries: EntriesAccess) -> (Application, Tick) {
     };
     let tick = Tick::default();
     let database = engine::database(&storage).await;
-    (Application::open_on(&storage, database.into(), identity, tick.clone()).await.unwrap(), tick)
+    let backends = attestry_app::backends::Backends::from(database)
+        .with_workers(WORKERS.with_borrow(Clone::clone));
+    (Application::open_on(&storage, backends, identity, tick.clone()).await.unwrap(), tick)
 }
 
 /// Stops the service, checks everything it wrote, and requires that nothing is wrong.

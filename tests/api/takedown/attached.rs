@@ -134,3 +134,17 @@ async fn files_are_bounded_in_size_number_and_time() {
     let followed: Value = server.get(path).send().await.status(200).json();
     assert_eq!(followed["may_attach"], json!(false));
 }
+
+#[tokio::test]
+async fn notices_that_no_officer_has_taken_up_share_a_limit_on_storage() {
+    let desk = Desk::new().await;
+    desk.server.service.set_attachment_bytes_max(150_000);
+    let (first, link) = desk.noticed_on("dsa-notice", &[]).await;
+    let (_, other) = desk.noticed_on("gdpr-erasure", &[]).await;
+    attach(&desk, &link, "a", &[1; 100_000]).await.status(201);
+    let refused = attach(&desk, &other, "b", &[2; 100_000]).await.refused(CASE_STEP);
+    assert!(refused["detail"].as_str().unwrap().contains("your notice is filed"), "{refused}");
+    let asked = Step::new("needs-info", "form-incomplete").because("Which work do you mean?");
+    desk.server.step(&desk.officer, first, &asked).await;
+    attach(&desk, &other, "b", &[2; 100_000]).await.status(201);
+}

@@ -91,7 +91,7 @@ async fn files_from_before_the_text_index_are_found_by_words_and_by_an_example_i
     /// Leaves the index as version 0.1.0 had it: up to date with the log, and without text.
     const DOWNGRADE: &str =
         "DROP TABLE texts; DROP TABLE words; DROP TABLE marks; DROP TABLE sketches;
-        DELETE FROM _sqlx_migrations WHERE version > 3";
+        DROP TABLE attempts; DELETE FROM _sqlx_migrations WHERE version > 3";
     let scene = Scene::new().await;
     let memo = work(&scene, &scene.owner, &[("memo.pdf", MEMO_PDF)]).await;
     let notes = work(&scene, &scene.owner, &[("notes.txt", b"Heronsgate".as_slice())]).await;

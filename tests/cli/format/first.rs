@@ -41,7 +41,10 @@ fn await_sync(scene: &Scene, recalled: &[&str], suspended: &[&str]) {
 fn dispositions(scene: &Scene, status: &str) -> Value {
     let (release, status) = (scene.at("release"), scene.at(status));
     let verify = ["--json", "verify", &release, "--trust", &scene.trust(), "--status", &status];
-    let report = attestry(&verify).exits(REFUSED).json();
+    dispositions_in(&attestry(&verify).exits(REFUSED).json())
+}
+
+fn dispositions_in(report: &Value) -> Value {
     let findings = report["releases"][0]["findings"].as_array().unwrap().iter();
     findings.map(|it| (it["submission"].as_str().unwrap(), it["disposition"].clone())).collect()
 }
@@ -74,6 +77,11 @@ fn a_recall_is_carried_out_and_held_work_is_kept_although_a_status_can_say_neith
             json!({ &narrowed: "recalled", &held: "suspended" })
         );
     }
+    let exported = scene
+        .run("lab", &["release", "export", "pilot", "1", &scene.at("release")])
+        .exits(REFUSED)
+        .json();
+    assert_eq!(dispositions_in(&exported["report"]), dispositions(&scene, "log.state"));
     let check = ["check", &scene.at("work/large.bin"), "--in", &scene.at("release")];
     let checked = scene.run("lab", &check).exits(REFUSED).json();
     for found in checked["files"][0]["matches"].as_array().unwrap() {
@@ -95,12 +103,21 @@ fn a_recall_is_carried_out_and_held_work_is_kept_although_a_status_can_say_neith
         on_host(data, &["fsck"]).exits(DONE);
         on_host(data, &["format", "--raise", "2", "--yes"]).exits(DONE);
     });
-    await_sync(&scene, &[&narrowed], &[&held]);
+    // At once, and without what an earlier sync has learned.
+    let synced = scene.run("lab", &["sync", "--state", &scene.at("new.state")]).exits(DONE).json();
+    assert_eq!((&synced["recalled"], &synced["suspended"]), (&json!([narrowed]), &json!([held])));
+    assert_eq!(synced["recalled_only_from"][&narrowed][0]["purpose"], "evaluation");
     assert_eq!(purge(&scene), json!([]));
     let hold = placed["hold"].as_str().unwrap();
     scene.run("lena", &["hold", "release", hold, "--reason", "Settled.", "--yes"]).exits(DONE);
     assert_eq!(purge(&scene), json!([held]));
     await_sync(&scene, &[&narrowed, &held], &[]);
+    // A hold suspends the recall of work that is still cleared for other purposes.
+    let preserve =
+        ["hold", "place", "--program", "pilot", "--submission", &narrowed, "--preserve-only"];
+    scene.run("lena", &[&preserve[..], &matter].concat()).exits(DONE);
+    let synced = scene.run("lab", &["sync", "--state", &scene.at("new.state")]).exits(DONE).json();
+    assert_eq!((&synced["recalled"], &synced["suspended"]), (&json!([held]), &json!([narrowed])));
     let (directory, _) = scene.killed();
     let data = directory.path().join("log");
     let written = payloads(&data);
@@ -197,5 +214,9 @@ fn a_version_with_an_erased_file_is_purged_after_the_work_is_cleared_again() {
     reaches(&scene, &case, "closed");
     await_sync(&scene, &[&id], &[]);
     assert_eq!(dispositions(&scene, "log.state"), json!({ &id: "recalled" }));
+    let (url, key, state) = (scene.url(), scene.key("lab"), scene.at("new.state"));
+    let told =
+        attestry(&["sync", "--state", &state, "--server", &url, "--key", &key]).exits(DONE).stdout;
+    assert!(told.contains("recalled (releases for evaluation up to entry "), "{told}");
     assert_eq!(purge(&scene), json!([id]));
 }

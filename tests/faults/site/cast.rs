@@ -31,7 +31,7 @@ pub struct Item {
 pub struct Cast {
     pub owner: Member,
     pub officer: Member,
-    admin: Member,
+    pub admin: Member,
     consumer: Member,
     /// Cleared, and in the release `0`.
     pub cleared: Vec<Item>,

@@ -122,6 +122,23 @@ impl Site {
         self.nodes[node] = Some(Service::run(self.command(node, &serve), &self.data(node)));
     }
 
+    /// Starts the only node again, with scanning, and with a limit on its memory that its workers inherit.
+    pub fn restart_within(&mut self, memory_bytes: u64) {
+        self.kill(0);
+        let serve = self
+            .command(0, &["serve", "--listen", "127.0.0.1:0", "--job-interval", JOB_INTERVAL_MS]);
+        let mut command = Command::new("prlimit");
+        command
+            .arg(format!("--data={memory_bytes}"))
+            .arg(serve.get_program())
+            .args(serve.get_args());
+        command.envs(serve.get_envs().filter_map(|(name, value)| Some((name, value?))));
+        // By default the allocator reserves as much as the whole limit.
+        command.env("MIMALLOC_ARENA_RESERVE", "64MiB").stdout(std::process::Stdio::piped());
+        self.nodes[0] = Some(Service::run(command, &self.data(0)));
+        self.ask(0);
+    }
+
     /// `kill -9`, if it runs.
     pub fn kill(&mut self, node: usize) {
         self.nodes[node] = None;

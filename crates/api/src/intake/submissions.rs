@@ -127,3 +127,26 @@ impl ProfileInfo {
         Self { name, further_questions, answers, employers }
     }
 }
+
+/// The answer to a request to read a submission's files again.
+#[doc(hidden)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "server", derive(utoipa::ToSchema))]
+pub struct RereadInfo {
+    /// Whether anything is read again.
+    #[serde(rename = "queued")]
+    pub is_queued: bool,
+    /// The files on which the reader of this node had failed.
+    pub files: Vec<FailedFileInfo>,
+}
+
+/// A file on which the reader failed.
+#[doc(hidden)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "server", derive(utoipa::ToSchema))]
+pub struct FailedFileInfo {
+    /// Its SHA-256, in hex.
+    pub sha256: String,
+    /// Why, in English.
+    pub reason: String,
+}

@@ -81,6 +81,7 @@ pub struct Courier {
     tls: Option<TlsParameters>,
     hello: ClientId,
     connection: Option<AsyncSmtpConnection>,
+    settings_file: Option<std::path::PathBuf>,
 }
 
 impl Courier {
@@ -107,7 +108,14 @@ impl Courier {
         };
         // RFC 5321 §4.1.4 wants a name that stands for the sender.
         let hello = ClientId::Domain(settings.from.email.domain().to_owned());
-        Ok(Self { settings, tls, hello, connection: None })
+        Ok(Self { settings, tls, hello, connection: None, settings_file: None })
+    }
+
+    /// Reads the login from this settings file for each connection, so that a rotation needs no restart.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn renewing_login(self, settings_file: Option<std::path::PathBuf>) -> Self {
+        Self { settings_file, ..self }
     }
 
     /// A courier for the same server, with a connection of its own.
@@ -119,6 +127,7 @@ impl Courier {
             settings: settings.clone(),
             tls: tls.clone(),
             hello: hello.clone(),
+            settings_file: self.settings_file.clone(),
             connection: None,
         }
     }
@@ -166,7 +175,11 @@ impl Courier {
             {
                 connection.starttls(tls, &self.hello).await.map_err(|error| problem(&error))?;
             }
-            if let Some((name, password)) = &self.settings.login {
+            // A login for another server is not sent to this one.
+            let current =
+                self.settings_file.as_deref().and_then(|file| MailSettings::read(file).ok());
+            let current = current.filter(|it| it.server == self.settings.server);
+            if let Some((name, password)) = &current.as_ref().unwrap_or(&self.settings).login {
                 let login = Credentials::new(name.clone(), password.to_string());
                 connection
                     .auth(DEFAULT_MECHANISMS, &login)

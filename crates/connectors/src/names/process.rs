@@ -7,12 +7,15 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender, SyncSender};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use attestry_sandbox::Access;
 use attestry_scrub::recognize::{Label, Name};
 
 use super::layout::{PROGRAM, READY};
 
 /// A request has too little work for more threads.
 const THREADS_MAX: usize = 8;
+
+const MEMORY_BYTES: u64 = 4 << 30;
 
 /// The longest line that is read from the process.
 const ANSWER_BYTES_MAX: u64 = 1 << 20;
@@ -29,17 +32,18 @@ impl Process {
     pub(super) fn start(folder: &Path, timeout: Duration) -> Result<Self, String> {
         let program = folder.join(PROGRAM);
         let threads = thread::available_parallelism().map_or(1, usize::from).min(THREADS_MAX);
-        let mut child = Command::new(&program)
-            .arg("serve")
-            .arg(folder)
-            // It reads untrusted text, so it does not get the caller's settings or credentials.
-            .env_clear()
-            .env("RAYON_NUM_THREADS", threads.to_string())
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()
+        let mut command = Command::new(&program);
+        // It reads untrusted text, so it does not get the caller's settings or credentials.
+        command.arg("serve").arg(folder).env_clear().env("RAYON_NUM_THREADS", threads.to_string());
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
+        // Its files may be links into a cache.
+        let files =
+            std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+        let access =
+            Access { read: files.chain([folder.to_owned()]).collect(), ..Access::default() };
+        let mut child = attestry_sandbox::spawn(&mut command, &access)
             .map_err(|error| format!("cannot start {}: {error}", program.display()))?;
+        attestry_sandbox::limit_child(&child, MEMORY_BYTES);
         let (requests, to_write) = mpsc::channel::<String>();
         let (read, answers) = mpsc::sync_channel(1);
         if let (Some(mut stdin), Some(stdout)) = (child.stdin.take(), child.stdout.take()) {

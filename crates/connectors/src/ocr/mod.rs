@@ -1,19 +1,18 @@
-//! Text in pictures by `tesseract`, run as a process: the picture goes in, its words come out.
+//! Text in images, read by confined `tesseract` processes.
 
-use std::io::{Read as _, Write as _};
+mod process;
+
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::{Arc, OnceLock};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use attestry_scrub::ocr::{Gray, Line, LineWithWords, Ocr, OcrError};
 
+use self::process::Processes;
+
 /// How long one picture may take.
 const TIME_MAX: Duration = Duration::from_secs(60);
-
-/// How often a running process is looked at.
-const POLL: Duration = Duration::from_millis(10);
 
 /// Most languages that are asked for at once; each makes the engine slower.
 const LANGUAGES_MAX: usize = 4;
@@ -24,15 +23,21 @@ const COLUMNS: usize = 12;
 /// The engine of this machine, looked for once; `None` if there is none.
 #[must_use]
 pub fn engine() -> Option<Arc<dyn Ocr>> {
+    installed().cloned().map(|engine| Arc::new(engine) as Arc<dyn Ocr>)
+}
+
+/// The same as [`engine`], as its own type.
+#[doc(hidden)]
+#[must_use]
+pub fn installed() -> Option<&'static Tesseract> {
     static FOUND: OnceLock<Option<Tesseract>> = OnceLock::new();
-    let found = FOUND.get_or_init(|| Tesseract::find().ok());
-    found.clone().map(|engine| Arc::new(engine) as Arc<dyn Ocr>)
+    FOUND.get_or_init(|| Tesseract::find().ok()).as_ref()
 }
 
 /// The engine, if it is installed.
 #[derive(Clone, Debug)]
 pub struct Tesseract {
-    program: PathBuf,
+    processes: Arc<Processes>,
     version: String,
     languages: String,
     time_max: Duration,
@@ -65,7 +70,17 @@ impl Tesseract {
         if !version.starts_with("tesseract") || languages.is_empty() {
             return Err(OcrError::Unavailable);
         }
-        Ok(Self { program: program.to_owned(), version, languages, time_max: TIME_MAX })
+        // The first line names the folder of the languages.
+        let data = listed.split('"').nth(1).map(PathBuf::from);
+        let processes = Arc::new(Processes::new(program, data, languages.clone()));
+        Ok(Self { processes, version, languages, time_max: TIME_MAX })
+    }
+
+    /// Whether its processes start under confinement, as far as the kernel offers it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_confined(&self) -> bool {
+        self.processes.is_confined()
     }
 
     /// The same with another bound on the time of one picture.
@@ -73,60 +88,6 @@ impl Tesseract {
     pub const fn with_time_max(mut self, time_max: Duration) -> Self {
         self.time_max = time_max;
         self
-    }
-
-    fn run(&self, picture: Vec<u8>) -> Result<String, OcrError> {
-        let mut command = Command::new(&self.program);
-        // It reads untrusted images, so it does not get the service's settings or credentials.
-        for (name, _) in std::env::vars_os() {
-            if ["ATTESTRY_", "AWS_", "PG"]
-                .iter()
-                .any(|start| name.to_string_lossy().starts_with(*start))
-            {
-                command.env_remove(name);
-            }
-        }
-        let mut child = command
-            .args(["stdin", "stdout", "-l", &self.languages, "--psm", "3", "tsv"])
-            // One thread: more do not pay for one picture, and several pictures run at once.
-            .env("OMP_THREAD_LIMIT", "1")
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()
-            .map_err(|_| OcrError::Unavailable)?;
-        let (stdin, stdout) = (child.stdin.take(), child.stdout.take());
-        let writer = thread::spawn(move || {
-            // An engine that does not want the whole picture closes its end.
-            stdin.map(|mut stdin| stdin.write_all(&picture))
-        });
-        let reader = thread::spawn(move || {
-            let mut answer = Vec::new();
-            stdout.and_then(|mut stdout| stdout.read_to_end(&mut answer).ok()).map(|_| answer)
-        });
-        let outcome = wait(&mut child, self.time_max);
-        let _ = writer.join();
-        let answer = reader.join().ok().flatten();
-        let answer = outcome.and(answer.ok_or(OcrError::Failed))?;
-        String::from_utf8(answer).map_err(|_| OcrError::Failed)
-    }
-}
-
-/// Waits for the end of a process, and ends it when the time is over.
-fn wait(child: &mut Child, time_max: Duration) -> Result<(), OcrError> {
-    let started = Instant::now();
-    loop {
-        match child.try_wait() {
-            Ok(Some(status)) if status.success() => return Ok(()),
-            Ok(None) if started.elapsed() < time_max => thread::sleep(POLL),
-            Ok(None) => {
-                // It may have ended in this moment; then there is nothing to end.
-                let _ = child.kill();
-                let _ = child.wait();
-                return Err(OcrError::TooSlow);
-            }
-            Ok(Some(_)) | Err(_) => return Err(OcrError::Failed),
-        }
     }
 }
 
@@ -140,12 +101,16 @@ impl Ocr for Tesseract {
     }
 
     fn lines_with_words(&self, picture: &Gray) -> Result<Vec<LineWithWords>, OcrError> {
-        Ok(lines(&self.run(to_png(picture).map_err(|_| OcrError::Failed)?)?))
+        Ok(lines(&self.processes.read(&to_png(picture)?, self.time_max)?))
     }
 }
 
 /// The engine reads its standard input one byte at a time, which takes far longer than compressing the image.
-fn to_png(image: &Gray) -> Result<Vec<u8>, png::EncodingError> {
+fn to_png(image: &Gray) -> Result<Vec<u8>, OcrError> {
+    encode(image).map_err(|_| OcrError::Failed)
+}
+
+fn encode(image: &Gray) -> Result<Vec<u8>, png::EncodingError> {
     let mut bytes = Vec::new();
     let mut encoder = png::Encoder::new(&mut bytes, image.width, image.height);
     encoder.set_color(png::ColorType::Grayscale);

@@ -40,6 +40,7 @@ pub fn confine() -> std::io::Result<()> {
     // A system that collects such copies by itself does not ask for the limit.
     #[cfg(target_os = "linux")]
     rustix::process::set_dumpable_behavior(rustix::process::DumpableBehavior::NotDumpable)?;
+    let _reported_by_the_workers = attestry_sandbox::confine_self();
     Ok(())
 }
 

@@ -20,6 +20,8 @@ use std::{
 };
 
 use attestry_proof::hash::Hash;
+use attestry_sandbox::Access;
+use md5::{Digest as _, Md5};
 #[cfg(unix)]
 use rustix::{
     fs::{Mode, OFlags, statfs},
@@ -31,6 +33,8 @@ use super::DrawError;
 
 /// Where files are in memory.
 const MEMORY: &str = "/dev/shm";
+/// Where LibreOffice creates the socket by which a second instance finds the first.
+const SOCKETS: &str = "/tmp";
 /// How long one document may take.
 const TIME_MAX: Duration = Duration::from_secs(30);
 /// How often a running program is looked at.
@@ -82,6 +86,8 @@ pub enum OfficeError {
 #[derive(Debug)]
 pub struct OfficeProgram {
     program: PathBuf,
+    /// LibreOffice's own folder, if it is to be confined. A script brings its own sandbox, which could not start inside ours.
+    installation: Option<PathBuf>,
     time_max: Duration,
     /// Where each document gets its folder.
     folder: TempDir,
@@ -103,7 +109,10 @@ impl OfficeProgram {
         if !statfs(MEMORY).is_ok_and(|found| found.f_type == 0x0102_1994) {
             return Err(OfficeError::NoMemory);
         }
-        Ok(Self { program, time_max: TIME_MAX, folder: folder_of(data)? })
+        let real =
+            program.canonicalize().ok().filter(|it| it.with_file_name("soffice.bin").is_file());
+        let installation = real.and_then(|it| Some(it.ancestors().nth(2)?.to_owned()));
+        Ok(Self { program, installation, time_max: TIME_MAX, folder: folder_of(data)? })
     }
 
     /// # Errors
@@ -121,7 +130,12 @@ impl OfficeProgram {
         let folders = std::env::split_paths(&path).filter(|it| it.is_absolute()).chain([bundle]);
         let program =
             folders.map(|folder| folder.join("soffice")).find(|it| cfg!(unix) && it.is_file())?;
-        Some(Self { program, time_max: 4 * TIME_MAX, folder: tempfile::tempdir().ok()? })
+        Some(Self {
+            program,
+            installation: None,
+            time_max: 4 * TIME_MAX,
+            folder: tempfile::tempdir().ok()?,
+        })
     }
 
     /// The same with another bound on the time of one document.
@@ -147,8 +161,11 @@ impl OfficeProgram {
     pub fn convert(&self, document: &[u8], ending: &str, to: &str) -> Result<Vec<u8>, DrawError> {
         let (folder, source) =
             self.laid_out(document, ending).map_err(|_| DrawError::Unavailable)?;
-        let process = self.command(folder.path(), &source, to).spawn();
-        let status = end(process.map_err(|_| DrawError::Unavailable)?, self.time_max)?;
+        let mut command = self.command(folder.path(), &source, to);
+        let status = match &self.installation {
+            Some(installation) => self.run_confined(&mut command, installation, folder.path())?,
+            None => end(command.spawn().map_err(|_| DrawError::Unavailable)?, self.time_max)?,
+        };
         let made = if status.success() { read(&source.with_extension(to)) } else { None };
         made.ok_or(DrawError::Failed)
     }
@@ -158,6 +175,29 @@ impl OfficeProgram {
     #[cfg(not(unix))]
     pub fn convert(&self, _: &[u8], _: &str, _: &str) -> Result<Vec<u8>, DrawError> {
         Err(DrawError::Unavailable)
+    }
+
+    /// LibreOffice restarts once it has set up a new profile. When confined, it then fails on its first socket, which it may
+    /// not remove, so it is run again.
+    #[cfg(unix)]
+    fn run_confined(
+        &self,
+        command: &mut Command,
+        installation: &Path,
+        folder: &Path,
+    ) -> Result<ExitStatus, DrawError> {
+        let (read, write, started) =
+            (vec![installation.to_owned()], vec![folder.to_owned()], Instant::now());
+        let access = Access { read, write, sockets_in: Some(SOCKETS.into()) };
+        let mut run = || {
+            let process =
+                attestry_sandbox::spawn(command, &access).map_err(|_| DrawError::Unavailable)?;
+            let status = end(process, self.time_max.saturating_sub(started.elapsed()));
+            let _unless_it_made_none = fs::remove_file(socket_of(folder));
+            status
+        };
+        let status = run()?;
+        if status.success() { Ok(status) } else { run() }
     }
 
     /// A folder with nothing but the document and the settings, and where the document is.
@@ -186,6 +226,16 @@ impl OfficeProgram {
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).process_group(0);
         command
     }
+}
+
+/// The socket of the instance whose profile is in this folder. A confined instance cannot remove it.
+#[cfg(unix)]
+fn socket_of(folder: &Path) -> PathBuf {
+    let profile = format!("file://{}/profile", folder.display());
+    let digest = Md5::digest(Vec::from_iter(profile.encode_utf16().flat_map(u16::to_ne_bytes)));
+    let digest = String::from_iter(digest.iter().map(|byte| format!("{byte:x}")));
+    Path::new(SOCKETS)
+        .join(format!("OSL_PIPE_{}_SingleOfficeIPC_{digest}", rustix::process::getuid().as_raw()))
 }
 
 /// An empty folder that is this service's alone: the name follows from the data directory, which one

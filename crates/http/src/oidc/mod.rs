@@ -389,7 +389,7 @@ impl Oidc {
 
     fn client(&self, metadata: &Metadata) -> OidcClient {
         let secret = self.settings.client_secret.as_ref();
-        let secret = secret.map(|secret| ClientSecret::new(secret.expose().to_owned()));
+        let secret = secret.map(|secret| ClientSecret::new(secret.current().to_string()));
         let id = ClientId::new(self.settings.client_id.clone());
         // Basic unless the provider says that it takes only the other (Discovery 1.0 §3).
         let methods = metadata.token_endpoint_auth_methods_supported();

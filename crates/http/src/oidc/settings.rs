@@ -38,13 +38,18 @@ pub struct OidcSettings {
 
 /// A secret that does not print itself.
 #[derive(Clone)]
-pub struct ClientSecret(Zeroizing<String>);
+pub struct ClientSecret(Zeroizing<String>, PathBuf);
 
 impl ClientSecret {
     /// The secret, for the provider alone.
     #[must_use]
     pub fn expose(&self) -> &str {
         &self.0
+    }
+
+    /// What its file has now, so that a rotation needs no restart. If the file cannot be read, the secret from the start.
+    pub(super) fn current(&self) -> Zeroizing<String> {
+        settings::secret(&self.1, "the client secret").unwrap_or_else(|_| self.0.clone())
     }
 }
 
@@ -139,8 +144,11 @@ impl OidcSettings {
         require_confidential(&file.issuer)
             .map_err(|source| SettingsError::Issuer { path: path.into(), source })?;
         let client_secret = file.client_secret_file.as_ref().map(|name| {
-            let secret = settings::secret(&settings::beside(path, name), "the client secret")?;
-            Ok::<_, SettingsFault>(ClientSecret(secret))
+            let file = settings::beside(path, name);
+            Ok::<_, SettingsFault>(ClientSecret(
+                settings::secret(&file, "the client secret")?,
+                file,
+            ))
         });
         let groups_claim = file.groups_claim.unwrap_or_else(|| GROUPS_CLAIM.to_owned());
         settings::filled(path, "client_id", &file.client_id)?;
@@ -227,6 +235,12 @@ mod tests {
         let secret = format!("client_secret_file = \"secret\"\n{GOOD}");
         let settings = parse(&secret).unwrap();
         assert_eq!(settings.client_secret.as_ref().unwrap().expose(), "s3cret");
+        let ClientSecret(first, _) = settings.client_secret.clone().unwrap();
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let rotated = ClientSecret(first, file.path().to_owned());
+        assert_eq!(*rotated.current(), "s3cret");
+        std::fs::write(file.path(), "rotated\n").unwrap();
+        assert_eq!(*rotated.current(), "rotated");
         assert!(!format!("{settings:?}").contains("s3cret"));
         parse(&GOOD.replace("https://id.example.com", "http://127.0.0.1:9000")).unwrap();
     }

@@ -1,9 +1,10 @@
 //! Anonymizes an e-mail (RFC 5322) by writing it again: the headers that a reader sees, the bodies and the
 //! attachments. Routing headers, blind copies and signatures are left out.
 
+use attestry_task::mail::{self, MailError};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use mail_parser::{Message, MessageParser, MessagePart, MimeHeaders as _, PartType};
+use mail_parser::{Message, MessagePart, MimeHeaders as _, PartType};
 
 use super::{Effect, Job, text};
 use crate::anonymize::Edit;
@@ -19,7 +20,10 @@ const KEPT: [&str; 7] = ["from", "to", "cc", "reply-to", "subject", "date", "mim
 const LINE_BYTES_MAX: usize = 998;
 
 pub(super) fn anonymize(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8>, Reason> {
-    let message = MessageParser::default().parse(bytes).ok_or(Reason::Broken)?;
+    let message = mail::parse(bytes).map_err(|error| match error {
+        MailError::NotMail => Reason::Broken,
+        MailError::TooDeep => Reason::TooDeep,
+    })?;
     Ok(Writer { job, path }.message(&message, 0)?.into_bytes())
 }
 

@@ -1,5 +1,6 @@
 //! Messages in the form of RFC 5322: headers, texts, and attachments as files of their own.
 
+use attestry_task::mail::{self, MailError};
 use mail_parser::{Addr, HeaderValue, Message, MessageParser, MimeHeaders as _, PartType};
 
 use crate::block::{Block, Place};
@@ -16,8 +17,10 @@ const SEEN: [&str; 6] = ["from", "to", "cc", "subject", "date", "reply-to"];
 pub(crate) const NESTED_MAX: u32 = 16;
 
 pub(super) fn read(scan: &mut Scan<'_>, site: &Site, bytes: &[u8]) {
-    let Some(message) = MessageParser::default().parse(bytes) else {
-        return super::text::read(scan, site, Kind::Text, bytes);
+    let message = match mail::parse(bytes) {
+        Ok(message) => message,
+        Err(MailError::NotMail) => return super::text::read(scan, site, Kind::Text, bytes),
+        Err(MailError::TooDeep) => return scan.refuse(site, None, Kind::Eml, Reason::TooDeep),
     };
     scan.was_read(site, Kind::Eml, bytes, None);
     parts(scan, site, &message, 0);

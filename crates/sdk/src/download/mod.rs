@@ -39,6 +39,7 @@ use self::{
 };
 use crate::{
     Error, Meter, Progress, Stage,
+    sync::follow::{empty_state, follow_log, has_recorded_recalls, save_state},
     verify::{is_intact, verify},
 };
 
@@ -218,8 +219,17 @@ async fn finish(
         documents::write_for(client.format_version(), directory)
             .map_err(|error| unusable(directory, &error))?;
     let directory = directory.to_owned();
-    let report =
-        verify(&Verification::of(vec![directory.clone()], trust.to_owned()), false, progress)?;
+    let mut verification = Verification::of(vec![directory.clone()], trust.to_owned());
+    let mut report = verify(&verification, false, progress)?;
+    if !report.verified && is_intact(&report) && has_recorded_recalls(client) {
+        // The statuses that came with the release cannot tell a recall from a suspension.
+        let folder = tempfile::tempdir().map_err(Failure::usage)?;
+        let (known, _) = progress
+            .cancellable(async { Ok(follow_log(client, empty_state(client)?).await?) })
+            .await?;
+        save_state(verification.status.insert(folder.path().join("log.state")), &known)?;
+        report = verify(&verification, false, progress)?;
+    }
     Ok(Downloaded {
         directory,
         verified: report.verified,

@@ -22,10 +22,27 @@ pub fn save_state(path: &Path, known: &Follower) -> Result<(), Failure> {
     replace_file(path, |file| known.write(file))
 }
 
+/// The same, but the new state counts only if `then` succeeds, which runs once it is written.
+pub(super) fn save_state_after(
+    path: &Path,
+    known: &Follower,
+    then: impl FnOnce() -> Result<(), Failure>,
+) -> Result<(), Failure> {
+    replace_after(path, |file| known.write(file), then)
+}
+
 /// Replaces a file atomically.
 pub fn replace_file(
     path: &Path,
     write: impl FnOnce(&File) -> io::Result<()>,
+) -> Result<(), Failure> {
+    replace_after(path, write, || Ok(()))
+}
+
+fn replace_after(
+    path: &Path,
+    write: impl FnOnce(&File) -> io::Result<()>,
+    then: impl FnOnce() -> Result<(), Failure>,
 ) -> Result<(), Failure> {
     let unusable = |error: io::Error| Failure::usage(format!("{}: {error}", path.display()));
     let folder = path.parent().filter(|parent| !parent.as_os_str().is_empty());
@@ -36,6 +53,7 @@ pub fn replace_file(
     let fresh = fresh.map_err(unusable)?;
     write(fresh.as_file()).map_err(unusable)?;
     fresh.as_file().sync_all().map_err(unusable)?;
+    then()?;
     fresh.persist(path).map_err(|error| unusable(error.error))?;
     Ok(())
 }
@@ -57,7 +75,7 @@ pub fn read_state(path: &Path, client: &Client) -> Result<Follower, Failure> {
 }
 
 /// Whether the log's recalls are in typed records, which a follower finds through its list of subjects.
-fn has_recorded_recalls(client: &Client) -> bool {
+pub(crate) fn has_recorded_recalls(client: &Client) -> bool {
     !client.format_version().supports(Feature::Recall)
 }
 

@@ -15,14 +15,18 @@ use std::{
 use attestry_client::{Client, failure::Failure};
 use attestry_proof::{
     log::trust::TrustedCheckpoint,
-    payload::{fields::Timestamp, recall::Disposition, withdrawal::Purpose},
+    payload::{
+        fields::Timestamp,
+        recall::{Disposition, Recall},
+        withdrawal::Purpose,
+    },
 };
 use attestry_verify::follow::{Follower, Word, export};
 use serde::Serialize;
 use uuid::Uuid;
 
 use self::follow::{
-    empty_state, follow_until, read_state, read_to, save_state, trusted_checkpoint,
+    empty_state, follow_until, read_state, read_to, save_state_after, trusted_checkpoint,
 };
 use crate::{Error, Progress};
 
@@ -42,6 +46,9 @@ pub struct Synced {
     pub suspended: Vec<Uuid>,
     /// Submissions to delete.
     pub recalled: Vec<Uuid>,
+    /// Those of them that are recalled only from some releases: the ones for a purpose that were made before a log size.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub recalled_only_from: BTreeMap<Uuid, Vec<Recall>>,
     /// When a witness last cosigned the checkpoint. Without one, nothing proves that it is recent.
     pub witnessed_at: Option<Timestamp>,
     /// Public entries that this version cannot read. If there are any, the lists above may be incomplete: update Attestry.
@@ -59,6 +66,9 @@ pub struct StatusChange {
     /// What to do with copies, and the purposes of the releases to which that applies.
     #[serde(skip)]
     pub dispositions: BTreeMap<Disposition, Vec<Purpose>>,
+    /// The last release that is recalled, for each purpose. Empty if the status recalls from all releases or from none.
+    #[serde(skip)]
+    pub recalls: Vec<Recall>,
 }
 
 /// Reads the new entries into the file `state`, which is created on the first call. The result counts submissions that are
@@ -72,20 +82,42 @@ pub async fn sync(
     purpose: Option<Purpose>,
     progress: &Progress,
 ) -> Result<Synced, Error> {
+    sync_and_report(client, state, purpose, progress, |_| Ok(())).await
+}
+
+/// As [`sync`], but the state moves on only after `report` has delivered the result.
+///
+/// # Errors
+/// Those of [`sync`] and of `report`.
+#[doc(hidden)]
+pub async fn sync_and_report(
+    client: &Client,
+    state: &Path,
+    purpose: Option<Purpose>,
+    progress: &Progress,
+    report: impl FnOnce(&Synced) -> Result<(), Failure>,
+) -> Result<Synced, Error> {
     let before = read_state(state, client)?;
     let from = before.size().0;
     let (known, trusted) = progress.cancellable(catch_up(client, before)).await?;
-    save_state(state, &known)?;
     let statuses = known.words();
     let change = |(id, status): (&Uuid, &Word)| {
         let with_purposes = |disposition| {
-            let applies =
-                |purpose: &Purpose| known.disposition(*id, *purpose, 0) == Some(disposition);
+            let applies = |purpose: &Purpose| {
+                in_releases_for(&known, *id, *purpose).any(|it| it == disposition)
+            };
             (disposition, Purpose::ALL.iter().copied().filter(applies).collect())
         };
         let dispositions =
             dispositions(&known, *id, purpose).into_iter().map(with_purposes).collect();
-        (*id, StatusChange { status: *status, dispositions })
+        (
+            *id,
+            StatusChange {
+                status: *status,
+                dispositions,
+                recalls: known.recalls(*id).map(<[_]>::to_vec).unwrap_or_default(),
+            },
+        )
     };
     let having = |disposition| {
         statuses
@@ -94,16 +126,29 @@ pub async fn sync(
             .filter(|id| dispositions(&known, *id, purpose).contains(&disposition))
             .collect()
     };
-    Ok(Synced {
+    let synced = Synced {
         from,
         size: known.size().0,
         changed: statuses.iter().filter(|(_, status)| status.index >= from).map(change).collect(),
         not_usable: statuses.values().filter(|status| !status.allows(purpose)).count(),
         suspended: having(Disposition::Suspended),
         recalled: having(Disposition::Recalled),
+        recalled_only_from: statuses
+            .keys()
+            .filter_map(|id| {
+                let recalls = known
+                    .recalls(*id)?
+                    .iter()
+                    .filter(|it| purpose.is_none_or(|asked| asked == it.purpose));
+                Some((*id, Vec::from_iter(recalls.copied())))
+                    .filter(|(_, recalls)| !recalls.is_empty())
+            })
+            .collect(),
         witnessed_at: witnessed_at(&trusted),
         unread: known.unread().iter().copied().collect(),
-    })
+    };
+    save_state_after(state, &known, || report(&synced))?;
+    Ok(synced)
 }
 
 async fn catch_up(
@@ -147,13 +192,26 @@ pub async fn export_log(client: &Client, out: &Path, progress: &Progress) -> Res
     Ok(size)
 }
 
-/// The dispositions for copies from a submission's earliest releases, for one purpose or for any. A purpose that is
-/// merely not cleared counts as suspended only if it was requested, or if none is cleared.
+/// The dispositions for copies of a submission, for one purpose or for any. A purpose that is merely not cleared counts as
+/// suspended only if it was requested, if none is cleared, or if the status explicitly recalls nothing, as under a legal hold.
 fn dispositions(known: &Follower, id: Uuid, purpose: Option<Purpose>) -> BTreeSet<Disposition> {
     let is_usable = known.words().get(&id).is_some_and(|word| word.allows(purpose));
+    let suspends = !is_usable || known.recalls(id).is_some_and(<[_]>::is_empty);
     let purposes = Purpose::ALL.iter().filter(|it| purpose.is_none_or(|asked| asked == **it));
-    let found = purposes.filter_map(|purpose| known.disposition(id, *purpose, 0));
-    found.filter(|it| *it == Disposition::Recalled || !is_usable).collect()
+    let found = purposes.flat_map(|purpose| in_releases_for(known, id, *purpose));
+    found.filter(|it| *it == Disposition::Recalled || suspends).collect()
+}
+
+/// The dispositions in the earliest and in the latest release that the log may have for a purpose.
+fn in_releases_for(
+    known: &Follower,
+    id: Uuid,
+    purpose: Purpose,
+) -> impl Iterator<Item = Disposition> {
+    let latest = known.words().get(&id).and_then(|status| known.last_release_before(status.index));
+    [0, latest.unwrap_or(0)]
+        .into_iter()
+        .filter_map(move |judged_at| known.disposition(id, purpose, judged_at))
 }
 
 /// Time of the newest cosignature, which exposes a service that keeps serving a stale checkpoint.

@@ -66,8 +66,13 @@ impl ClearanceService {
             (false, true) => None,
             (is_held, false) => {
                 // Work stays cleared under a hold that only preserves, and a status cannot suspend just one version.
+                let purposes = released.len();
                 released.retain(|it| !is_held || record.cleared.contains(it.purpose));
-                Some(self.recalled(record, &released).await?).filter(|it| !it.is_empty())
+                // An empty list tells consumers that something is suspended, although the work is cleared for other purposes.
+                let suspends_part =
+                    released.len() < purposes && record.cleared.iter().next().is_some();
+                Some(self.recalled(record, &released).await?)
+                    .filter(|it| !it.is_empty() || suspends_part)
             }
         };
         let published = self.status_before(submission, LeafIndex(u64::MAX)).await?;

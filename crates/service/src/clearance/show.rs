@@ -14,9 +14,10 @@ use attestry_proof::{
         fields::Digest,
     },
 };
-use attestry_scrub::{Kind, Limits, Scanner, Shown, pixels_of};
+use attestry_scrub::{Kind, Limits, Shown};
 use attestry_store::ledger::KeyRecord;
 use attestry_vault::VaultError;
+use attestry_worker::{Lane, Preview};
 use bytes::Bytes;
 use tokio::sync::OwnedSemaphorePermit;
 use uuid::Uuid;
@@ -24,17 +25,16 @@ use uuid::Uuid;
 use super::{ClearanceService, documents::ending};
 use crate::{
     ServiceError,
-    kernel::{
-        access::Stated,
-        authorize::Action,
-        limiter::{Limiter, WAIT_MAX},
-    },
+    intake::reader::attempted,
+    kernel::{access::Stated, authorize::Action, limiter::WAIT_MAX},
 };
 
 /// Largest file that is looked into.
 pub const SHOWN_FILE_BYTES_MAX: u64 = 32 << 20;
 /// Most bytes of text on a page.
 const TEXT_BYTES_MAX: usize = 128 << 10;
+/// Enough of a file to tell a PDF file.
+const HEAD_BYTES: usize = 8 << 10;
 /// Most pixels of a picture on a page, each way.
 const SIDE_MAX: u32 = 1_600;
 
@@ -107,21 +107,8 @@ impl ClearanceService {
         let (content, is_pdf, is_document) = match size > SHOWN_FILE_BYTES_MAX {
             true => (Content::Nothing, false, false),
             false => {
-                let name = listed.as_ref().map_or("", |(_, file)| file.path.as_str()).to_owned();
-                let (policies, has_program) =
-                    (self.kernel.policies(), self.documents.get().is_some());
-                let read = move |bytes: Vec<u8>| {
-                    let rules = policies.reading_rules().map_err(|error| failed(&error))?;
-                    let scanner = Scanner::new(rules).with_limits(limits());
-                    let kind = Kind::of(&bytes);
-                    let is_document = has_program && ending(&name, kind).is_some();
-                    let content = content_of(&scanner, &name, &bytes);
-                    Ok::<_, ServiceError>((content, kind == Kind::Pdf, is_document))
-                };
-                match self.look(submission, sha256, &self.text_reads, read).await? {
-                    Some(read) => read?,
-                    None => (Content::Busy, false, false),
-                }
+                let name = listed.as_ref().map_or("", |(_, file)| file.path.as_str());
+                self.preview(submission, (name, sha256)).await?
             }
         };
         let pages = match (is_pdf, is_document && with_pages) {
@@ -132,6 +119,33 @@ impl ClearanceService {
         // That took a while, in which it may have been locked.
         self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
         Ok(FileShown { listed, is_earlier, bytes: size, content, is_pdf, is_document, pages })
+    }
+
+    /// What a page shows of a file, whether it is a PDF file, and whether it is a document that can become one.
+    async fn preview(
+        &self,
+        submission: Uuid,
+        (name, sha256): (&str, Hash),
+    ) -> Result<(Content, bool, bool), ServiceError> {
+        let Some(_turn) = self.text_reads.acquire().await else {
+            return Ok((Content::Busy, false, false));
+        };
+        let (reader, files) = (
+            self.intake.text_reader(Lane::Request)?.with_limits(limits()),
+            self.intake.stored(submission, [sha256]),
+        );
+        let read = attempted(
+            self.intake.workers().preview(&reader.job([name], &files), TEXT_BYTES_MAX).await,
+        )?;
+        let Ok(Preview { kind, text }) = read else { return Ok((Content::Nothing, false, false)) };
+        let content = text.map_or(Content::Picture, |it| {
+            if it.is_empty() { Content::Nothing } else { Content::Text(it) }
+        });
+        Ok((
+            content,
+            kind == Kind::Pdf,
+            self.documents.get().is_some() && ending(name, kind).is_some(),
+        ))
     }
 
     /// What the lists say of a file, and whether only one that was reviewed earlier does.
@@ -167,8 +181,12 @@ impl ClearanceService {
         if self.go_on_looking(caller, submission, sha256, stated).await? > SHOWN_FILE_BYTES_MAX {
             return Ok(None);
         }
-        let read = |bytes: Vec<u8>| pixels_of(&bytes, SIDE_MAX);
-        let png = self.look(submission, sha256, &self.image_reads, read).await?.flatten();
+        let Some(_turn) = self.image_reads.acquire().await else { return Ok(None) };
+        let (reader, files) =
+            (self.intake.text_reader(Lane::Request)?, self.intake.stored(submission, [sha256]));
+        let png =
+            attempted(self.intake.workers().pixels(&reader.job([""], &files), SIDE_MAX).await)?
+                .unwrap_or_default();
         // As above.
         self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
         Ok(png)
@@ -234,7 +252,8 @@ impl ClearanceService {
                 Bytes::from(file.into_bytes().await.map_err(VaultError::from)?)
             }
         };
-        Ok((Kind::of(&pdf) == Kind::Pdf).then_some((drawer, pdf, turn)))
+        Ok((Kind::of(&pdf[..pdf.len().min(HEAD_BYTES)]) == Kind::Pdf)
+            .then_some((drawer, pdf, turn)))
     }
 
     /// Logs the access once it is known that the file is there; answers with its length.
@@ -270,25 +289,6 @@ impl ClearanceService {
         self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
         Ok(self.kernel.vault.open_file(submission, sha256, None).await?.size)
     }
-
-    /// Reads a file on a thread of its own, as one of few; `None` if it is not its turn for too long.
-    pub(super) async fn look<T: Send + 'static>(
-        &self,
-        submission: Uuid,
-        sha256: Hash,
-        turns: &Limiter,
-        read: impl FnOnce(Vec<u8>) -> T + Send + 'static,
-    ) -> Result<Option<T>, ServiceError> {
-        let Some(turn) = turns.acquire().await else { return Ok(None) };
-        let file = self.kernel.vault.open_file(submission, sha256, None).await?;
-        let bytes = file.into_bytes().await.map_err(VaultError::from)?;
-        let read = tokio::task::spawn_blocking(move || {
-            // Kept to the end, also if nobody waits for it any more.
-            let _turn = turn;
-            read(bytes)
-        });
-        read.await.map(Some).map_err(|error| failed(&error))
-    }
 }
 
 fn find(sides: &[Manifest], sha256: Hash) -> Option<(Role, FileRecord)> {
@@ -313,37 +313,4 @@ fn limits() -> Limits {
 
 pub(crate) fn failed(error: &dyn std::fmt::Display) -> ServiceError {
     ServiceError::Malformed { what: "file", reason: error.to_string() }
-}
-
-fn content_of(scanner: &Scanner, name: &str, bytes: &[u8]) -> Content {
-    let is_picture = matches!(
-        Kind::of(bytes),
-        Kind::Png | Kind::Jpeg | Kind::Gif | Kind::Tiff | Kind::Webp | Kind::Bmp
-    );
-    if is_picture {
-        return Content::Picture;
-    }
-    let shown = scanner.show(name, bytes, TEXT_BYTES_MAX);
-    if shown.is_empty() { Content::Nothing } else { Content::Text(shown) }
-}
-
-#[cfg(test)]
-mod tests {
-    use attestry_scrub::Passage;
-
-    use super::*;
-    use crate::kernel::policies::Policies;
-
-    #[test]
-    fn what_a_file_is_decides_what_is_shown() {
-        let policies = Policies::load(crate::tests::policies()).unwrap();
-        let scanner = Scanner::new(policies.reading_rules().unwrap()).with_limits(limits());
-        let of = |bytes: &[u8]| content_of(&scanner, "a.txt", bytes);
-        let script = "<script>alert(1)</script>";
-        let Content::Text(shown) = of(script.as_bytes()) else { panic!("no text") };
-        assert_eq!(shown.passages, [Passage::Lines(script.to_owned())]);
-        assert!(matches!(of(b"\x89PNG\r\n\x1a\n"), Content::Picture));
-        assert!(matches!(of(&[7; 500]), Content::Nothing));
-        assert!(matches!(of(b""), Content::Nothing));
-    }
 }

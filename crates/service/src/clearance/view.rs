@@ -2,20 +2,20 @@
 
 use attestry_proof::hash::Hash;
 use attestry_scrub::{
-    Scanner,
-    browser::{Document, Highlights, Rendering, Target},
+    browser::{Document, Rendering, Target},
     report::Reason,
 };
 use attestry_store::ledger::KeyRecord;
+use attestry_worker::{Failure, Lane};
 use uuid::Uuid;
 
-use super::{
-    ClearanceService,
-    show::{drawn, failed},
-};
+use super::{ClearanceService, show::drawn};
 use crate::{
     ServiceError,
-    intake::anonymize::view_limits,
+    intake::{
+        anonymize::view_limits,
+        reader::{attempted, required},
+    },
     kernel::{access::Stated, authorize::Action},
 };
 
@@ -44,27 +44,22 @@ impl ClearanceService {
         if size > FILE_BYTES_MAX {
             return Ok(Document::unread(Reason::TooLarge).to_bytes());
         }
-        let policies = self.kernel.policies();
-        let scanner = move || {
-            let rules = policies.scan_rules().map_err(|error| failed(&error))?;
-            Ok::<_, ServiceError>(Scanner::new(rules.clone()).with_limits(view_limits()))
-        };
+        let reader = self.intake.scan_reader(Lane::Request).await?.with_limits(view_limits());
+        let (workers, files) = (self.intake.workers(), self.intake.stored(submission, [sha256]));
         let response = if targets.is_empty() {
             let (listed, _) = self.listed(submission, sha256).await?;
             let name = listed.map(|(_, file)| file.path).unwrap_or_default();
-            let read = move |bytes: Vec<u8>| {
-                let document = scanner()?.view(&name, &bytes, Highlights::Findings);
-                document.map(|it| it.to_bytes()).map_err(|error| failed(&error))
-            };
-            self.look(submission, sha256, &self.text_reads, read)
-                .await?
-                .ok_or(ServiceError::Busy)??
+            let _turn = self.text_reads.acquire().await.ok_or(ServiceError::Busy)?;
+            attempted(workers.view(&reader.job([name], &files)).await)?.unwrap_or_else(|failure| {
+                let is_broken = matches!(failure, Failure::Crashed | Failure::InvalidAnswer);
+                Document::unread(if is_broken { Reason::Broken } else { Reason::TooLarge })
+                    .to_bytes()
+            })
         } else {
-            let read = move |bytes: Vec<u8>| {
-                scanner().map(|it| Rendering::new(&it, "", &bytes, &targets, false))
-            };
-            let rendering = self.look(submission, sha256, &self.image_reads, read).await?;
-            self.render_pages(rendering.ok_or(ServiceError::Busy)??).await?
+            let turn = self.image_reads.acquire().await.ok_or(ServiceError::Busy)?;
+            let rendering = required(workers.render(&reader.job([""], &files), targets).await)?;
+            drop(turn);
+            self.render_pages(rendering).await?
         };
         // It may have been quarantined meanwhile.
         self.kernel.submission_for(caller, Action::ReadContent, submission).await?;

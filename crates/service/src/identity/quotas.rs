@@ -32,6 +32,12 @@ impl Service {
     pub fn set_quotas(&self, quotas: Quotas) {
         self.kernel.set_quotas(quotas);
     }
+
+    /// Sets the storage that the attachments of all notices share until an officer takes them up.
+    #[doc(hidden)]
+    pub fn set_attachment_bytes_max(&self, bytes: u64) {
+        self.legal.attachment_bytes_max.store(bytes, std::sync::atomic::Ordering::Relaxed);
+    }
 }
 
 pub(crate) fn holder_of_account(account: &AccountRecord) -> Holder {

@@ -4,19 +4,18 @@
 use std::sync::Arc;
 
 use attestry_scrub::{
-    Limits, Scanner,
-    anonymize::Allowance,
-    browser::{self, Rendering, Request, framed},
-    ocr,
+    Limits,
+    browser::{Rendering, Request},
 };
+use attestry_worker::{BrowserAnswer, BrowserOperation, InMemory, Lane};
 use bytes::Bytes;
-use serde_json::json;
 
 use super::{
     IntakeService,
-    beforehand::{Turn, in_background},
+    beforehand::Turn,
     names::{CONTRACTOR_TIME, TimeLimited},
-    scan::{StopOnDrop, Watch, malformed},
+    reader::required,
+    scan::malformed,
 };
 use crate::ServiceError;
 
@@ -63,66 +62,39 @@ impl IntakeService {
         operation: Operation,
         body: Bytes,
     ) -> Result<Outcome, ServiceError> {
-        let (turn, watch) = (turn.started().await?, Watch::default());
-        let allowance = Arc::new(Allowance::new(GROWTH_BYTES_MAX));
-        let limited = Arc::clone(&allowance);
-        let stop = StopOnDrop(watch.clone());
-        let (policies, engine, model) =
-            (self.kernel.policies(), self.pictures.get(), self.name_model.get());
-        let done = in_background(move || {
-            let is_cancelled = || watch.check().is_err();
-            let mut request = Request::parse(&body).map_err(|error| unusable(&error))?;
-            // The service has the engines themselves.
-            (request.is_cancelled, request.head.second_pass) = (&is_cancelled, None);
-            let model =
-                TimeLimited::new(model.filter(|_| request.head.finds_names), CONTRACTOR_TIME, turn);
-            let rules = policies.scan_rules().map_err(|error| malformed(&error))?;
-            let mut scanner = Scanner::new(rules.clone()).with_allowance(limited);
-            if let Some(engine) = engine {
-                scanner = scanner.with_ocr(ocr::cached(engine));
-            }
-            run(operation, request, scanner, model).map_err(|error| unusable(&error))
+        let (turn, head) = (turn.started().await?, body.clone());
+        let finds_names = tokio::task::spawn_blocking(move || {
+            Request::parse(&head).map(|it| it.head.finds_names)
         });
-        let done = done.await;
-        drop(stop);
-        if allowance.is_exceeded() {
-            return Err(unusable(
+        let finds_names = finds_names
+            .await
+            .map_err(|error| malformed(&error))?
+            .map_err(|error| unusable(&error))?;
+        let (operation, finds_names) = match operation {
+            Operation::Copies { signer } => (BrowserOperation::Copies { signer }, finds_names),
+            Operation::View => (BrowserOperation::View(view_limits()), false),
+            Operation::SecondPass => (BrowserOperation::SecondPass, finds_names),
+        };
+        let model =
+            TimeLimited::new(self.name_model.get().filter(|_| finds_names), CONTRACTOR_TIME, turn);
+        let reader = self
+            .scan_reader(Lane::BeforeSigning)
+            .await?
+            .with_ocr(self.pictures.get())
+            .with_model(model.clone());
+        let files = InMemory(vec![body]);
+        match required(
+            self.workers().browser(&reader.job([""], &files), operation, GROWTH_BYTES_MAX).await,
+        )? {
+            BrowserAnswer::Response(response) => Ok(Outcome::Response(response)),
+            BrowserAnswer::Rendering(rendering) => Ok(Outcome::Rendering(rendering, model)),
+            BrowserAnswer::Refused(reason) => Err(unusable(&reason)),
+            BrowserAnswer::TooManyReplacements => Err(unusable(
                 &"it replaces too much for this page: more than 250,000 values in one text, or 32 MiB of added text; \
                   use shorter stand-ins, or anonymize on your own device with `attestry scrub --anonymize`",
-            ));
+            )),
         }
-        // The message of a panic may quote an original.
-        done.map_err(|_| malformed(&"the files could not be anonymized"))?
     }
-}
-
-fn run(
-    operation: Operation,
-    mut request: Request<'_>,
-    scanner: Scanner,
-    model: Arc<TimeLimited>,
-) -> Result<Outcome, browser::Error> {
-    Ok(Outcome::Response(match operation {
-        Operation::Copies { signer } => {
-            request.head.signer = signer;
-            let mut done = request.anonymize(&model.attach(scanner))?;
-            done.coverage = request.head.finds_names.then(|| json!(model.coverage()));
-            done.to_bytes()
-        }
-        Operation::View if request.head.render.is_empty() => {
-            request.view(&scanner.with_limits(view_limits()))?.to_bytes()
-        }
-        Operation::View => {
-            return Ok(Outcome::Rendering(
-                request.render(&scanner.with_limits(view_limits()))?,
-                model,
-            ));
-        }
-        Operation::SecondPass => {
-            let found = request.second_pass(&model.attach(scanner));
-            framed(&json!({ "found": found, "coverage": model.coverage() }), [])
-        }
-    }))
 }
 
 fn unusable(error: &dyn std::fmt::Display) -> ServiceError {

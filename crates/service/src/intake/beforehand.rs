@@ -3,20 +3,21 @@
 
 use std::{
     collections::BTreeSet,
-    io::{self, Cursor, Read, Seek, SeekFrom},
     sync::{Arc, LazyLock, Mutex, PoisonError},
     time::Duration,
 };
 
 use attestry_proof::key::Thumbprint;
-use attestry_scrub::{File, Scanner, recognize::Recognizer};
+use attestry_scrub::recognize::Recognizer;
+use attestry_worker::Lane;
 use bytes::Bytes;
-use tokio::{sync::OwnedSemaphorePermit, task::JoinHandle};
+use tokio::sync::OwnedSemaphorePermit;
 
 use super::{
     IntakeService,
     names::{CONTRACTOR_TIME, Names, TimeLimited},
-    scan::{StopOnDrop, Watch, malformed, search},
+    scan::malformed,
+    scan_files::Contents,
 };
 use crate::kernel::quotas::Holder;
 use crate::{ServiceError, kernel::limiter::Limiter};
@@ -26,10 +27,6 @@ const WAIT_MAX: Duration = Duration::from_secs(60);
 
 /// The most that one request may hold.
 const BODY_MIB_MAX: u32 = 64;
-
-/// On a busy core, a scan still gets a sixth of the time.
-#[cfg(target_os = "linux")]
-const NICENESS: i32 = 7;
 
 /// Why nothing is searched now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -162,62 +159,18 @@ impl IntakeService {
         files: Vec<(String, Bytes)>,
         model: Option<Arc<dyn Recognizer>>,
     ) -> Result<(Vec<u8>, Names), ServiceError> {
-        let (turn, watch) = (turn.started().await?, Watch::default());
-        let stop = StopOnDrop(watch.clone());
-        let (policies, pictures) = (self.kernel.policies(), self.pictures.get());
-        let searched = in_background(move || {
-            // The turn is held until the search is over, also where nobody waits for it any more.
-            let model = TimeLimited::new(model, CONTRACTOR_TIME, turn);
-            let rules = policies.scan_rules().map_err(|error| malformed(&error))?;
-            let files =
-                files.into_iter().map(|(name, bytes)| watched(name, bytes, &watch)).collect();
-            let report = search(model.attach(Scanner::new(rules.clone())), pictures, files);
-            Ok::<_, ServiceError>((report.to_canonical_json(), model.names_in(&report)))
+        let model = TimeLimited::new(model, CONTRACTOR_TIME, turn.started().await?);
+        let reader = self
+            .scan_reader(Lane::BeforeSigning)
+            .await?
+            .with_ocr(self.pictures.get())
+            .with_model(model.clone());
+        let (names, files) = files.into_iter().unzip();
+        let report = self.scan_files(&reader, names, Contents::InMemory(files)).await?;
+        let answer = tokio::task::spawn_blocking(move || {
+            (report.to_canonical_json(), model.names_in(&report))
         });
-        let searched = searched.await;
-        drop(stop);
-        searched.map_err(|error| malformed(&error))?
-    }
-}
-
-/// Runs one member's scan on threads of lower priority, so that it delays other members' requests little.
-pub(super) fn in_background<T: Send + 'static>(
-    work: impl FnOnce() -> T + Send + 'static,
-) -> JoinHandle<T> {
-    let lower_priority = |_| {
-        // Elsewhere, the priority is that of the whole process.
-        #[cfg(target_os = "linux")]
-        let _best_effort = rustix::process::nice(NICENESS);
-    };
-    tokio::task::spawn_blocking(move || {
-        match rayon::ThreadPoolBuilder::new().start_handler(lower_priority).build() {
-            Ok(pool) => pool.install(work),
-            Err(_) => work(),
-        }
-    })
-}
-
-/// A file in memory that cannot be read any more once nobody waits for the result.
-fn watched(name: String, bytes: Bytes, watch: &Watch) -> File<'static> {
-    let watched = Watched { bytes: Cursor::new(bytes), watch: watch.clone() };
-    File::opened_by(name, move || Ok(watched))
-}
-
-struct Watched {
-    bytes: Cursor<Bytes>,
-    watch: Watch,
-}
-
-impl Read for Watched {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.watch.check()?;
-        self.bytes.read(buffer)
-    }
-}
-
-impl Seek for Watched {
-    fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
-        self.bytes.seek(to)
+        answer.await.map_err(|error| malformed(&error))
     }
 }
 
@@ -235,16 +188,5 @@ mod tests {
         assert_eq!(Turn::of(key).await.err(), Some(Busy::Yours));
         drop(turn);
         assert!(Turn::of(key).await.is_ok());
-    }
-
-    #[test]
-    fn what_nobody_waits_for_is_read_no_further() {
-        let watch = Watch::default();
-        let stop = StopOnDrop(watch.clone());
-        let mut file = Watched { bytes: Cursor::new(Bytes::from_static(b"ab")), watch };
-        let mut byte = [0];
-        assert_eq!(file.read(&mut byte).unwrap(), 1);
-        drop(stop);
-        assert!(file.read(&mut byte).is_err());
     }
 }

@@ -19,7 +19,11 @@ use super::{
     sketch::Sketch,
     task::TaskCheck,
 };
-use crate::{Service, ServiceError, kernel::authorize::Action};
+use crate::{
+    Service, ServiceError,
+    identity::roster::{self, Roster, RosterError},
+    kernel::authorize::Action,
+};
 
 delegate! {
     to intake;
@@ -46,6 +50,8 @@ delegate! {
     async fn read_texts(&'a self) -> Result<bool, ServiceError>;
     #[doc(hidden)]
     async fn sketch_of(&'a self, name: String, bytes: Vec<u8>) -> Result<Sketch, ServiceError>;
+    #[doc(hidden)]
+    async fn reread(&'a self, caller: &'a KeyRecord, submission: Uuid) -> Result<super::reread::Reread, ServiceError>;
     async fn scan_turn(&'a self, key: Thumbprint) -> Result<Turn, Busy>;
     async fn search_beforehand(
         &'a self,
@@ -95,6 +101,37 @@ impl Service {
             Outcome::Response(response) => Ok(response),
             Outcome::Rendering(rendering, _turn) => self.clearance.render_pages(rendering).await,
         }
+    }
+
+    /// Sets where documents are read. It has no effect once one has been.
+    #[must_use]
+    pub fn with_workers(self, settings: attestry_worker::Settings) -> Self {
+        self.intake.workers.get_or_init(|| attestry_worker::Workers::new(settings));
+        self
+    }
+
+    #[must_use]
+    pub fn workers(&self) -> &attestry_worker::Workers {
+        self.intake.workers()
+    }
+
+    /// Reads an uploaded list of people, as [`roster::read_with_roles`] does.
+    pub async fn read_roster(
+        &self,
+        bytes: Vec<u8>,
+        sheet: Option<String>,
+        reads_roles: bool,
+    ) -> Result<Result<Roster, RosterError>, ServiceError> {
+        if bytes.len() > roster::ROSTER_BYTES_MAX {
+            return Ok(Err(RosterError::TooLarge));
+        }
+        let sheets =
+            Box::pin(self.intake.sheets_of(bytes, roster::limits(), roster::CELLS_BYTES_MAX))
+                .await?;
+        let read = move || {
+            roster::in_sheets(&sheets.map_err(roster::unusable)?, sheet.as_deref(), reads_roles)
+        };
+        tokio::task::spawn_blocking(read).await.map_err(|error| super::scan::malformed(&error))
     }
 
     pub fn set_browser_module(&self, module: BrowserModule) {

@@ -346,7 +346,7 @@ impl IntakeService {
 
     /// Makes sure that submissions are not found any more.
     pub(crate) async fn forget_terms(&self, submissions: &[Uuid]) -> Result<(), ServiceError> {
-        self.workers.forget(submissions);
+        self.forget_reads(submissions).await?;
         self.index.recent.forget(submissions);
         if !submissions.is_empty() {
             self.recent_manifests.clear();

@@ -94,7 +94,7 @@ impl IntakeService {
         files: &[&FileRecord],
         mut room: u64,
     ) -> Result<Vec<(Hash, Sequences)>, ServiceError> {
-        let (scanner, mut found) = (self.transcriber(false)?, Vec::new());
+        let (reader, mut found) = (self.text_reader(attestry_worker::Lane::Request)?, Vec::new());
         let small = Vec::from_iter(files.iter().filter(|it| it.size <= room).take(FILES_MAX));
         for file in small {
             // A manifest may understate a size.
@@ -107,7 +107,7 @@ impl IntakeService {
                 ListedFile { sha256: file.sha256, path: file.path.clone(), size: stored.size };
             let read = unless_damaged(
                 submission,
-                self.with_transcript(submission, &listed, &scanner, sequences).await,
+                self.with_transcript(submission, &listed, &reader, sequences).await,
             )?;
             found.extend(read.filter(|it| it.len() >= SEQUENCES_MIN).map(|it| (file.sha256, it)));
         }

@@ -13,14 +13,20 @@ pub mod drafts;
 pub mod example;
 mod facade;
 mod grouped;
+mod images;
 pub(crate) mod index;
 mod leaks;
 pub mod manifests;
 pub mod names;
+pub(crate) mod reader;
 mod reads;
 mod recent;
 mod recent_manifests;
+#[doc(hidden)]
+pub mod reread;
 pub mod scan;
+pub(crate) mod scan_files;
+mod shared_reads;
 mod similar;
 #[doc(hidden)]
 pub mod sketch;
@@ -30,17 +36,21 @@ pub(crate) mod texts;
 mod unscanned;
 mod versions;
 pub(crate) mod words;
-mod workers;
 
 #[doc(hidden)]
 pub use attestry_drafting::{common, removals};
 
-use std::sync::{Arc, Weak, atomic::AtomicBool};
+use std::sync::{Arc, OnceLock, Weak, atomic::AtomicBool};
 
 use attestry_platform::opaque::Opaque;
 use attestry_scrub::{ocr::Ocr, recognize::Recognizer};
+use uuid::Uuid;
 
-use crate::kernel::{Kernel, sync::Slot};
+use crate::kernel::{
+    Kernel,
+    limiter::Limiter,
+    sync::{Mutex, Slot},
+};
 
 /// The intake domain: the domains that it depends on, then its own state.
 pub(crate) struct IntakeService {
@@ -57,7 +67,15 @@ pub(crate) struct IntakeService {
     index: index::Index,
     recent_manifests: recent_manifests::RecentManifests,
     reads: tokio::sync::Mutex<reads::Reads>,
-    workers: workers::Workers,
+    /// Threads of this process, unless others were set before the first read.
+    pub(crate) workers: OnceLock<attestry_worker::Workers>,
+    images: images::ImageTexts,
+    shared_reads: shared_reads::SharedReads,
+    rereads: Limiter,
+    /// Tells this run of the service from earlier ones in the record of attempts.
+    run: i64,
+    /// Reads that no request waits for.
+    tasks: Mutex<tokio::task::JoinSet<()>>,
     /// For work that outlasts the request that began it.
     this: Weak<Self>,
 }
@@ -75,8 +93,20 @@ impl IntakeService {
             index: index::Index::default(),
             recent_manifests: recent_manifests::RecentManifests::default(),
             reads: tokio::sync::Mutex::default(),
-            workers: workers::Workers::new(),
+            workers: OnceLock::new(),
+            images: images::ImageTexts::new(),
+            shared_reads: shared_reads::SharedReads::new(),
+            rereads: Limiter::new(2),
+            run: Uuid::new_v4().as_u64_pair().0.cast_signed(),
+            tasks: Mutex::new(tokio::task::JoinSet::new()),
             this: Weak::clone(this),
         })
+    }
+
+    /// Runs a read in the background, until it ends or the service closes.
+    pub(crate) fn spawn(&self, read: impl Future<Output = ()> + Send + 'static) {
+        let (mut tasks, closing) = (self.tasks.lock(), self.kernel.closing.clone());
+        while tasks.try_join_next().is_some() {}
+        tasks.spawn(async move { closing.run_until_cancelled(Box::pin(read)).await.unwrap_or(()) });
     }
 }

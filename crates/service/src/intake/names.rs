@@ -15,13 +15,14 @@ use std::{
 
 use attestry_proof::{hash::Hash, key::Thumbprint};
 use attestry_scrub::{
-    Finding, Plan, Report, Scanner,
+    Finding, Report,
     recognize::{Name, Recognizer, RecognizerError},
 };
+use attestry_worker::{Lane, Model};
 use serde::Serialize;
 use uuid::Uuid;
 
-use super::{IntakeService, beforehand::Turn};
+use super::{IntakeService, beforehand::Turn, reader::attempted};
 use crate::ServiceError;
 
 /// The model's time in a pre-submission scan.
@@ -68,10 +69,6 @@ impl TimeLimited {
         Arc::new(Self { model, time, started, is_partial, _turn: turn })
     }
 
-    pub(super) fn attach(self: &Arc<Self>, scanner: Scanner) -> Scanner {
-        if self.model.is_some() { scanner.with_recognizer(self.clone()) } else { scanner }
-    }
-
     /// How much the model has read.
     pub(super) fn coverage(&self) -> Coverage {
         match &self.model {
@@ -102,6 +99,16 @@ impl Recognizer for TimeLimited {
 
     fn skipped(&self, _: &'static str) {
         self.is_partial.store(true, Ordering::Relaxed);
+    }
+}
+
+impl Model for TimeLimited {
+    fn is_installed(&self) -> bool {
+        self.model.is_some()
+    }
+
+    fn coverage_json(&self) -> serde_json::Value {
+        serde_json::json!(self.coverage())
     }
 }
 
@@ -136,19 +143,13 @@ impl IntakeService {
         let hashes = Vec::from_iter(chosen.iter().map(|(_, sha256)| *sha256));
         let stored = BTreeSet::from_iter(self.kernel.vault.stored(submission, &hashes).await?);
         chosen.retain(|(_, sha256)| stored.contains(sha256));
-        let attached = Arc::clone(&limited);
-        let scanned = self.scan_stored(submission, chosen, move |policies, files| {
-            let scanner = attached.attach(Scanner::new(policies.scan_rules()?.clone()));
-            Ok(scanner.scan_unmasked(files, &Plan::default()))
-        });
-        let (report, _, values) = scanned.await?;
-        let mut names = limited.names_in(&report);
-        for finding in &mut names.findings {
-            if let Some(name) = values.get(&finding.id) {
-                finding.excerpt.clone_from(name);
-            }
+        let reader = self.scan_reader(Lane::Request).await?.with_model(limited.clone());
+        let (names, files): (Vec<_>, Vec<_>) = chosen.into_iter().unzip();
+        let files = self.stored(submission, files);
+        match attempted(self.workers().names(&reader.job(names, &files)).await)? {
+            Ok(findings) => Ok(Names { coverage: limited.coverage(), findings }),
+            Err(_) => none(Coverage::Partial),
         }
-        Ok(names)
     }
 }
 

@@ -9,10 +9,11 @@ use std::{
 };
 
 use attestry_store::legal::search::{DueText, TextTerms, Texts};
+use attestry_worker::Lane;
 use tokio::task::{Id, JoinSet};
 use uuid::Uuid;
 
-use super::{IntakeService, texts::WORDS_MAX, workers::at_once};
+use super::{IntakeService, reader::at_once, texts::WORDS_MAX};
 use crate::ServiceError;
 
 /// Time after which a round stores what it has.
@@ -73,7 +74,9 @@ impl IntakeService {
     /// # Errors
     /// A failing store or vault.
     pub(crate) async fn read_texts(&self) -> Result<bool, ServiceError> {
-        self.workers.expire(Instant::now());
+        self.images.expire(Instant::now());
+        self.shared_reads.expire();
+        self.workers().retire_idle();
         let Some(texts) = self.texts() else { return Ok(false) };
         let mut reads = self.reads.lock().await;
         let due = texts.due(ROUND_SUBMISSIONS).await?;
@@ -91,7 +94,7 @@ impl IntakeService {
         reads: &mut Reads,
         mut due: Vec<DueText>,
     ) -> Result<(), ServiceError> {
-        let (scanner, slots) = (self.transcriber(false)?, at_once());
+        let (reader, slots) = (self.text_reader(Lane::Background)?, at_once());
         due.retain(|it| !reads.has(it.submission));
         let (mut due, started) = (due.into_iter(), Instant::now());
         while started.elapsed() < ROUND && !reads.is_full() {
@@ -99,8 +102,8 @@ impl IntakeService {
                 && let Some(next) = due.next()
                 && let Some(this) = self.this.upgrade()
             {
-                let scanner = scanner.clone();
-                let read = async move { this.text_or_unread(next.submission, &scanner).await };
+                let reader = reader.clone();
+                let read = async move { this.text_or_unread(next.submission, reader).await };
                 reads.running.insert(reads.tasks.spawn(read).id(), (next, Instant::now()));
             }
             let are_slow = reads.slow().count() == reads.running.len();
@@ -206,5 +209,12 @@ impl IntakeService {
     /// Ends the reads, which keep the service alive.
     pub(crate) async fn stop_reading(&self) {
         self.reads.lock().await.tasks.shutdown().await;
+        let mut others = std::mem::take(&mut *self.tasks.lock());
+        others.shutdown().await;
+        if let Some(attempts) = self.attempts()
+            && let Err(error) = attempts.abandon(self.run).await
+        {
+            tracing::warn!(%error, "unfinished reads will count as interrupted");
+        }
     }
 }

@@ -2,14 +2,7 @@
 //! and holding one against the other. Each search is a statement; its report is stored beside the
 //! files.
 
-use std::{
-    collections::BTreeSet,
-    io::{self, Read, Seek, SeekFrom},
-    sync::{
-        Arc, Mutex,
-        atomic::{AtomicBool, Ordering},
-    },
-};
+use std::{collections::BTreeSet, io};
 
 use attestry_log::LogError;
 use attestry_proof::{
@@ -24,23 +17,22 @@ use attestry_proof::{
         text::{Line, ValueError},
     },
 };
-use attestry_scrub::{File, Report, Scanner, Severity, ocr::Ocr, report::Blocking};
+use attestry_scrub::{
+    Report, Severity,
+    report::{Blocking, READER_FAILED},
+};
 use attestry_store::ledger::{Effect, Precondition, SubmissionRecord};
-use attestry_vault::{FileReader, UploadError, UploadState, Vault, VaultError};
+use attestry_vault::{UploadError, UploadState, VaultError};
+use attestry_worker::Lane;
 use bytes::Bytes;
 use futures_util::stream;
 use serde::Deserialize;
-use tokio::runtime::Handle;
 use uuid::Uuid;
 
-use super::{IntakeService, unscanned::PAGE};
+use super::{IntakeService, scan_files::Contents, unscanned::PAGE};
 use crate::{
     ServiceError,
-    kernel::{
-        genesis::timestamp,
-        policies::{Policies, PoliciesError},
-        statements::StatementsAbout,
-    },
+    kernel::{genesis::timestamp, statements::StatementsAbout},
 };
 
 pub use attestry_drafting::scan_rules::THRESHOLD;
@@ -66,12 +58,17 @@ impl IntakeService {
     /// A failing store, vault or log, or rules that cannot be used.
     pub(super) async fn scan_due(&self) -> Result<(), ServiceError> {
         for record in self.kernel.ledger.people().submissions_unscanned(PAGE).await? {
-            self.scan(&record).await?;
+            self.scan(&record, false).await?;
         }
         Ok(())
     }
 
-    pub(super) async fn scan(&self, record: &SubmissionRecord) -> Result<(), ServiceError> {
+    /// Scans a submission and logs the result. A retry logs only a result that differs.
+    pub(super) async fn scan(
+        &self,
+        record: &SubmissionRecord,
+        is_retry: bool,
+    ) -> Result<(), ServiceError> {
         let submission = record.id;
         let about = self.kernel.statements_about(submission).await?;
         // Without these there is nothing to search or to compare with; an erased one was said once.
@@ -79,9 +76,17 @@ impl IntakeService {
             matter(&about).ok_or_else(|| malformed(&"the content to scan no longer exists"))?;
         let grouped = self.accepted_by_rule(submission, &matter.redaction).await?;
         let matter = Matter { grouped, ..matter };
-        let report = as_signed(self.search(submission, &matter.sides).await?, &matter.redaction);
+        let report = as_signed(
+            self.search(submission, &matter.sides, record.scan.is_none()).await?,
+            &matter.redaction,
+        );
         let bytes = report.to_canonical_json();
         let digest = Hash::of(&bytes);
+        let is_logged =
+            |(last, is_current): (&Scan, bool)| is_current && last.report_sha256.0 == digest;
+        if is_retry && about.last_scan().is_some_and(is_logged) {
+            return Ok(());
+        }
         self.store_report(submission, digest, bytes).await?;
         let comparison = self.compare(submission, &matter.redaction, &report, digest).await?;
         let scanned_at = timestamp(self.kernel.clock.now())?;
@@ -106,6 +111,7 @@ impl IntakeService {
         &self,
         submission: Uuid,
         sides: &[ManifestCommitment],
+        is_new: bool,
     ) -> Result<Report, ServiceError> {
         // A file that both sides have under the same name is one.
         let mut files: BTreeSet<(String, Hash)> = BTreeSet::new();
@@ -117,69 +123,10 @@ impl IntakeService {
             let manifest = self.manifest_in_turn(submission, record.openings).await?;
             files.extend(manifest.files().iter().map(|file| (file.path.clone(), file.sha256)));
         }
-        let scanner = |policies: &Policies| Ok(Scanner::new(policies.scan_rules()?.clone()));
-        let pictures = self.pictures.get().map(|engine| self.workers.ocr_for(submission, engine));
-        self.search_files_with(submission, files, pictures, scanner).await
-    }
-
-    /// Searches files of a submission with the scanner that `scanner` makes of the policies in force.
-    pub(crate) async fn search_files(
-        &self,
-        submission: Uuid,
-        files: BTreeSet<(String, Hash)>,
-        scanner: impl FnOnce(&Policies) -> Result<Scanner, PoliciesError> + Send + 'static,
-    ) -> Result<Report, ServiceError> {
-        self.search_files_with(submission, files, self.pictures.get(), scanner).await
-    }
-
-    /// As [`Self::search_files`], with this OCR engine.
-    async fn search_files_with(
-        &self,
-        submission: Uuid,
-        files: BTreeSet<(String, Hash)>,
-        pictures: Option<Arc<dyn Ocr>>,
-        scanner: impl FnOnce(&Policies) -> Result<Scanner, PoliciesError> + Send + 'static,
-    ) -> Result<Report, ServiceError> {
-        self.scan_stored(submission, files, move |policies, files| {
-            Ok(search(scanner(policies)?, pictures, files))
-        })
-        .await
-    }
-
-    /// Runs a scan of stored files on a worker.
-    pub(super) async fn scan_stored<T: Send + 'static>(
-        &self,
-        submission: Uuid,
-        files: BTreeSet<(String, Hash)>,
-        scan: impl FnOnce(&Policies, Vec<File<'_>>) -> Result<T, PoliciesError> + Send + 'static,
-    ) -> Result<T, ServiceError> {
-        let watch = Watch::default();
-        let sealed = Sealed {
-            vault: self.kernel.vault.clone(),
-            runtime: Handle::current(),
-            submission,
-            watch: watch.clone(),
-        };
-        // Whoever gives up this search ends it: the next piece of a file is not read any more.
-        let stop = StopOnDrop(watch.clone());
-        let policies = self.kernel.policies();
-        let searched = self
-            .workers
-            .run(move || {
-                let sealed = &sealed;
-                let file = |(name, sha256)| File::opened_by(name, move || sealed.open(sha256));
-                let files = files.into_iter().map(file).collect();
-                scan(&policies, files).map_err(|error| malformed(&error))
-            })
-            .await;
-        drop(stop);
-        let report = searched??;
-        match watch.take_error().map(io::Error::downcast::<VaultError>) {
-            Some(Ok(error)) if ServiceError::is_outage(&error) => Err(error.into()),
-            Some(Ok(error)) => Err(malformed(&error)),
-            Some(Err(error)) => Err(malformed(&error)),
-            None => Ok(report),
-        }
+        let reader = self.scan_reader(Lane::Background).await?.with_ocr(self.ocr_for(submission));
+        let (names, files) = files.into_iter().unzip();
+        let is_new = is_new && self.texts().is_some();
+        self.scan_files(&reader, names, Contents::Stored { owner: submission, files, is_new }).await
     }
 
     /// Stores a report like a file of the submission, so that whoever may read those may read it.
@@ -230,6 +177,10 @@ impl IntakeService {
         };
         if report_sha256.0 == digest {
             return Ok(ReportComparison::Same);
+        }
+        // The difference is no fault of the contractor's, and the unread file blocks clearance by itself.
+        if report.findings.iter().any(|finding| finding.rule == READER_FAILED) {
+            return Ok(ReportComparison::OtherMeans);
         }
         let theirs = Means {
             tool: tool.name.to_string(),
@@ -300,35 +251,6 @@ fn matter(about: &StatementsAbout) -> Option<Matter> {
     Some(Matter { sides, redaction: redaction.clone(), leaf, grouped: BTreeSet::new() })
 }
 
-/// Searches files on this thread, which may block.
-pub(crate) fn search(
-    mut scanner: Scanner,
-    pictures: Option<Arc<dyn Ocr>>,
-    files: Vec<File<'_>>,
-) -> Report {
-    if let Some(engine) = pictures {
-        scanner = scanner.with_ocr(engine);
-    }
-    scanner.scan_files(files)
-}
-
-/// Where the files of one search are.
-struct Sealed {
-    vault: Vault,
-    runtime: Handle,
-    submission: Uuid,
-    watch: Watch,
-}
-
-impl Sealed {
-    fn open(&self, sha256: Hash) -> io::Result<Watched> {
-        self.watch.check()?;
-        let opened = self.runtime.block_on(self.vault.file_reader(self.submission, sha256));
-        let inner = self.watch.note(opened.map_err(io::Error::other))?;
-        Ok(Watched { inner, watch: self.watch.clone() })
-    }
-}
-
 fn statement(
     matter: &Matter,
     (submission, scanned_at): (Uuid, Timestamp),
@@ -395,63 +317,4 @@ fn residual_risk(
 
 pub(crate) fn malformed(error: &dyn std::fmt::Display) -> ServiceError {
     ServiceError::Malformed { what: "scan", reason: error.to_string() }
-}
-
-/// Shared by all readers of one search: whether to go on, and the first error of a store. An error
-/// must end the search and not become a file that cannot be read.
-#[derive(Clone, Default)]
-pub(crate) struct Watch {
-    stopped: Arc<AtomicBool>,
-    error: Arc<Mutex<Option<io::Error>>>,
-}
-
-impl Watch {
-    pub(crate) fn check(&self) -> io::Result<()> {
-        match self.stopped.load(Ordering::Relaxed) {
-            true => Err(io::ErrorKind::ConnectionAborted.into()),
-            false => Ok(()),
-        }
-    }
-
-    fn note<T>(&self, outcome: io::Result<T>) -> io::Result<T> {
-        outcome.map_err(|error| {
-            self.stopped.store(true, Ordering::Relaxed);
-            let copy = io::Error::new(error.kind(), error.to_string());
-            let mut first = self.error.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
-            first.get_or_insert(error);
-            copy
-        })
-    }
-
-    fn take_error(&self) -> Option<io::Error> {
-        self.error.lock().unwrap_or_else(std::sync::PoisonError::into_inner).take()
-    }
-}
-
-/// Ends a search that nobody waits for any more.
-pub(crate) struct StopOnDrop(pub(crate) Watch);
-
-impl Drop for StopOnDrop {
-    fn drop(&mut self) {
-        self.0.stopped.store(true, Ordering::Relaxed);
-    }
-}
-
-struct Watched {
-    inner: FileReader,
-    watch: Watch,
-}
-
-impl Read for Watched {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.watch.check()?;
-        let outcome = self.inner.read(buffer);
-        self.watch.note(outcome)
-    }
-}
-
-impl Seek for Watched {
-    fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
-        self.inner.seek(to)
-    }
 }

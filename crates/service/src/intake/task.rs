@@ -1,6 +1,6 @@
 //! A submission's task: what an agent would get, and what keeps it from being self-contained.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
 use attestry_proof::{
     hash::Hash,
@@ -14,9 +14,10 @@ use attestry_task::{
     request::Request,
 };
 use attestry_vault::VaultError;
+use attestry_worker::{InMemory, Lane};
 use uuid::Uuid;
 
-use super::{IntakeService, texts::unless_damaged};
+use super::{IntakeService, reader::attempted, texts::unless_damaged};
 use crate::ServiceError;
 
 /// Most files and bytes that are read for a prompt and a rubric.
@@ -50,17 +51,26 @@ impl IntakeService {
     ) -> Result<Request<'m>, ServiceError> {
         let files = request.files();
         let listed = Vec::from_iter(files.iter().map(|file| (file.path.as_str(), file.size)));
-        let (mut wanted, mut contents, mut room) = (Vec::new(), HashMap::new(), READ_BYTES_MAX);
-        Request::read(&listed, &mut |at| {
+        let (mut wanted, mut given, mut contents, mut room) =
+            (Vec::new(), Vec::new(), Vec::new(), READ_BYTES_MAX);
+        let unread = Request::read(&listed, &mut |at| {
             wanted.push(at);
             None
         });
         for at in wanted.into_iter().take(READ_FILES_MAX) {
-            let content = self.content_within(submission, &files[at], room).await?;
-            room -= content.as_ref().map_or(0, |it| it.len() as u64);
-            contents.insert(at, content);
+            let Some(content) = self.content_within(submission, &files[at], room).await? else {
+                continue;
+            };
+            room -= content.len() as u64;
+            given.push(at);
+            contents.push(content.into());
         }
-        Ok(Request::read(&listed, &mut |at| contents.remove(&at)?))
+        if given.is_empty() {
+            return Ok(unread);
+        }
+        let (reader, contents) = (self.text_reader(Lane::Request)?, InMemory(contents));
+        let job = reader.job(vec![""; given.len()], &contents);
+        Ok(attempted(self.workers().request(&job, &listed, given).await)?.unwrap_or(unread))
     }
 
     /// `None` for a file that is larger, erased or damaged.
@@ -104,7 +114,14 @@ impl IntakeService {
         let mut attached = Vec::new();
         for mail in references.iter().filter(|it| extension(&it.path) == "eml").take(MAILS_MAX) {
             let content = self.content_within(submission, mail, READ_BYTES_MAX).await?;
-            attached.extend(attachments::in_mail(&content.unwrap_or_default()));
+            let (reader, content) = (
+                self.text_reader(Lane::Request)?,
+                InMemory(vec![content.unwrap_or_default().into()]),
+            );
+            attached.extend(
+                attempted(self.workers().attachments(&reader.job([""], &content)).await)?
+                    .unwrap_or_default(),
+            );
         }
         let mut problems = gaps(&task, sides, &attached);
         let leaks =

@@ -1,17 +1,19 @@
 //! Reads the text in files for the index.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, sync::atomic::Ordering};
 
 use attestry_proof::hash::Hash;
-use attestry_scrub::{Scanner, Transcript};
+use attestry_scrub::Transcript;
 use attestry_store::legal::search::{FileSketch, Term, TextTerms, Texts};
-use attestry_vault::{KeysError, VaultError};
+use attestry_vault::KeysError;
+use attestry_worker::{InMemory, Lane};
 use foldhash::{HashSet, HashSetExt as _};
 use uuid::Uuid;
 
 use super::{
     IntakeService,
     index::{TERMS, word_term},
+    reader::{Reader, required},
     scan::malformed,
     similar::keyed,
     sketch::Sketch,
@@ -34,6 +36,7 @@ pub(crate) struct ListedFile {
 }
 
 /// What was read in one file.
+#[derive(Clone)]
 pub(crate) struct FileText {
     pub words: HashSet<String>,
     pub sketch: Sketch,
@@ -65,13 +68,9 @@ impl IntakeService {
     pub(super) async fn text_or_unread(
         &self,
         submission: Uuid,
-        scanner: &Scanner,
+        reader: Reader,
     ) -> Result<TextTerms, ServiceError> {
-        let scanner = match self.pictures.get() {
-            Some(engine) => scanner.clone().with_ocr(self.workers.ocr_for(submission, engine)),
-            None => scanner.clone(),
-        };
-        let read = self.text_of(submission, &Arc::new(scanner)).await;
+        let read = self.text_of(submission, &reader.with_ocr(self.ocr_for(submission))).await;
         let mut text = unless_damaged(submission, read)?
             .unwrap_or_else(|| TextTerms { unread: 1, ..TextTerms::default() });
         if text.unread > 0 {
@@ -83,7 +82,7 @@ impl IntakeService {
 
     /// Removes the text of erased files from the index; the other files of these submissions are read again.
     pub(crate) async fn forget_texts(&self, submissions: &[Uuid]) -> Result<(), ServiceError> {
-        self.workers.forget(submissions);
+        self.forget_reads(submissions).await?;
         match self.texts() {
             Some(texts) if !submissions.is_empty() => Ok(texts.reread(submissions).await?),
             _ => Ok(()),
@@ -93,24 +92,29 @@ impl IntakeService {
     /// The sketch of an uploaded example, which is not stored.
     ///
     /// # Errors
-    /// Rules that cannot be used.
+    /// Rules that cannot be used, or a file on which the reader fails.
     pub(crate) async fn sketch_of(
         &self,
         name: String,
         bytes: Vec<u8>,
     ) -> Result<Sketch, ServiceError> {
-        let scanner = self.transcriber(true)?;
-        let sketch = tokio::task::spawn_blocking(move || Sketch::of_file(&scanner, &name, &bytes));
-        sketch.await.map_err(|error| malformed(&error))
+        let (reader, files) = (
+            self.text_reader(Lane::Request)?.with_ocr(self.pictures.get()),
+            InMemory(vec![bytes.into()]),
+        );
+        let text =
+            required(self.workers().transcribe(&reader.job([name], &files), TEXT_BYTES_MAX).await)?;
+        tokio::task::spawn_blocking(move || Sketch::of(&text.body))
+            .await
+            .map_err(|error| malformed(&error))
     }
 
-    /// A scanner that reads files and looks for nothing.
-    pub(crate) fn transcriber(&self, reads_pictures: bool) -> Result<Arc<Scanner>, ServiceError> {
-        let rules = self.kernel.policies().reading_rules().map_err(|error| malformed(&error))?;
-        Ok(Arc::new(match self.pictures.get().filter(|_| reads_pictures) {
-            Some(engine) => Scanner::new(rules).with_ocr(engine),
-            None => Scanner::new(rules),
-        }))
+    /// The OCR engine for one submission, which reads each of its images once.
+    pub(super) fn ocr_for(
+        &self,
+        submission: Uuid,
+    ) -> Option<std::sync::Arc<dyn attestry_scrub::ocr::Ocr>> {
+        self.pictures.get().map(|engine| self.images.ocr_for(submission, engine))
     }
 
     /// The files of all its lists that are not erased, each content once, by path.
@@ -138,26 +142,46 @@ impl IntakeService {
         Ok(files)
     }
 
-    /// Reads a file, and gives its text to `then` on a thread that may block.
+    /// Reads a file, and gives its text to `then` on a thread that may block. If the reader fails, the text is empty and partial.
     pub(crate) async fn with_transcript<T: Send + 'static>(
         &self,
         submission: Uuid,
         file: &ListedFile,
-        scanner: &Arc<Scanner>,
+        reader: &Reader,
         then: impl FnOnce(Transcript) -> T + Send + 'static,
     ) -> Result<T, ServiceError> {
-        let opened = self.kernel.vault.open_file(submission, file.sha256, None).await?;
-        let bytes = opened.into_bytes().await.map_err(VaultError::from)?;
-        let (scanner, name) = (Arc::clone(scanner), file.path.clone());
-        let read = move || then(scanner.transcribe(&name, &bytes, TEXT_BYTES_MAX));
-        self.workers.run(read).await
+        let files = self.stored(submission, [file.sha256]);
+        let job = reader.job([&file.path], &files);
+        let read = Box::pin(self.workers().transcribe(&job, TEXT_BYTES_MAX));
+        let transcript =
+            self.recorded((submission, file.sha256), read).await?.unwrap_or_else(|_| {
+                let mut nothing = Transcript::default();
+                nothing.is_partial = true;
+                nothing
+            });
+        tokio::task::spawn_blocking(move || then(transcript))
+            .await
+            .map_err(|error| malformed(&error))
     }
 
-    async fn text_of(
-        &self,
-        submission: Uuid,
-        scanner: &Arc<Scanner>,
-    ) -> Result<TextTerms, ServiceError> {
+    /// The reader that also scans, if a submission's first scan is due.
+    async fn reader_for_both(&self, submission: Uuid) -> Result<Option<Reader>, ServiceError> {
+        if !self.is_scanning.load(Ordering::Relaxed) || !self.kernel.policies().has_scan_rules() {
+            return Ok(None);
+        }
+        let record = self.kernel.ledger.submission(submission).await?;
+        if record.is_none_or(|it| it.scan.is_some() || it.attested.missing().next().is_some()) {
+            return Ok(None);
+        }
+        // Rules that cannot be used keep nothing from being indexed.
+        Ok(self
+            .scan_reader(Lane::Background)
+            .await
+            .ok()
+            .map(|it| it.with_ocr(self.ocr_for(submission))))
+    }
+
+    async fn text_of(&self, submission: Uuid, reader: &Reader) -> Result<TextTerms, ServiceError> {
         let mut text = TextTerms::default();
         match self.kernel.vault.existing_key(submission).await {
             Ok(_) => {}
@@ -169,13 +193,24 @@ impl IntakeService {
         let files = self.listed_files(submission).await?;
         let digests: Vec<Hash> = files.iter().map(|file| file.sha256).collect();
         let mut words = HashSet::new();
+        // A repository is scanned as a whole.
+        let has_repository = files.iter().any(|file| file.path.contains(".git/"));
+        let for_both = self.reader_for_both(submission).await?.filter(|_| !has_repository);
         for (file, id) in files.into_iter().zip(self.file_ids(&digests).await?) {
             if file.size > FILE_BYTES_MAX || words.len() >= WORDS_MAX {
                 text.unread += 1;
                 continue;
             }
-            let read = self.with_transcript(submission, &file, scanner, FileText::of).await;
-            let Some(read) = unless_damaged(submission, read)? else {
+            let read = match &for_both {
+                Some(reader) => {
+                    let both = self.read_both(reader, submission, (&file.path, file.sha256)).await;
+                    both.map(|both| both.ok().map(|both| both.text.clone()))
+                }
+                None => {
+                    self.with_transcript(submission, &file, reader, FileText::of).await.map(Some)
+                }
+            };
+            let Some(read) = unless_damaged(submission, read)?.flatten() else {
                 text.unread += 1;
                 continue;
             };

@@ -10,7 +10,7 @@ use futures_util::{StreamExt as _, stream::FuturesUnordered};
 use tokio::sync::Semaphore;
 use uuid::Uuid;
 
-use super::{IntakeService, workers::at_once};
+use super::{IntakeService, reader::at_once};
 use crate::{ServiceError, kernel::setback};
 
 /// Submissions in one query.
@@ -97,7 +97,7 @@ impl IntakeService {
             // It may have been scanned, reviewed or withdrawn since it was listed.
             let record = self.kernel.ledger.submission(listed.id).await?;
             match record.filter(|it| it.scan == listed.scan && !it.withdrawn && !it.ordered) {
-                Some(record) => self.scan(&record).await,
+                Some(record) => self.scan(&record, false).await,
                 None => Ok(()),
             }
         };

@@ -188,19 +188,22 @@ impl Policies {
     /// # Errors
     /// [`RuleError`], with the file and rule of the first fault.
     pub fn reading_rules(&self) -> Result<RuleSet, PoliciesError> {
+        self.reading_rules
+            .get_or_init(|| RuleSet::load(&self.reading_files()))
+            .clone()
+            .map_err(PoliciesError::Scan)
+    }
+
+    /// The files of [`Self::reading_rules`].
+    pub(crate) fn reading_files(&self) -> Vec<(&str, &[u8])> {
         let is_notice = |(path, _): &&PolicyFileBytes| {
             path.strip_prefix(SCAN_FOLDER).is_some_and(|name| name.starts_with(NOTICES))
         };
-        let named: Vec<(&str, &[u8])> = self
-            .files
+        self.files
             .iter()
             .filter(is_notice)
             .map(|(path, bytes)| (path.as_str(), bytes.as_slice()))
-            .collect();
-        self.reading_rules
-            .get_or_init(|| RuleSet::load(&named))
-            .clone()
-            .map_err(PoliciesError::Scan)
+            .collect()
     }
 
     /// The files of [`Self::scan_rules`], by name.

@@ -206,7 +206,7 @@ impl LegalService {
         within: Duration,
     ) -> Result<(), ServiceError> {
         let Some(inventory) = self.kernel.ledger.legal().inventory() else { return Ok(()) };
-        let index = self.index_items(within).await?;
+        let index = self.index_items_of(&[ItemKind::Draft], within).await?;
         for (hold, scope) in searches {
             let (placed, only) =
                 (self.kernel.entry(hold.placed).await?, programs_of(&hold.program));

@@ -54,8 +54,9 @@ pub(crate) struct LegalService {
     excerpt_scans: Limiter,
     /// Held while later matches are put under their holds.
     hold_watch: tokio::sync::Mutex<matches::Watch>,
-    /// Held while the terms of drafts and attachments change.
-    indexing_items: tokio::sync::Mutex<()>,
+    /// The storage that the attachments of new notices share.
+    pub(crate) attachment_bytes_max: std::sync::atomic::AtomicU64,
+    item_reads: Arc<search::item_reads::ItemReads>,
     /// Held while revocations are acted on.
     following_revocations: tokio::sync::Mutex<()>,
 }
@@ -84,7 +85,8 @@ impl LegalService {
             counted_cases: tokio::sync::Mutex::default(),
             excerpt_scans: Limiter::new(1),
             hold_watch: tokio::sync::Mutex::default(),
-            indexing_items: tokio::sync::Mutex::default(),
+            attachment_bytes_max: u64::MAX.into(),
+            item_reads: search::item_reads::ItemReads::new(),
             following_revocations: tokio::sync::Mutex::default(),
         })
     }

@@ -9,7 +9,9 @@ mod value;
 
 use std::ops::{Deref, DerefMut};
 
-use sqlx::{PgPool, Postgres, Sqlite, SqlitePool, pool::PoolConnection};
+use sqlx::{Sqlite, SqlitePool, pool::PoolConnection};
+
+use crate::postgres::session;
 
 pub(crate) use self::{
     query::{Query, query, query_as, query_scalar},
@@ -22,7 +24,7 @@ pub(crate) use self::{
 pub(crate) enum Pool {
     Sqlite(SqlitePool),
     Postgres {
-        pool: PgPool,
+        pool: session::Connections,
         /// For a pool that writes: the statement that takes its lock. Writes are serial, as they are on SQLite,
         /// because the queries check a condition and then act on it.
         write_lock: Option<&'static str>,
@@ -33,8 +35,7 @@ pub(crate) enum Pool {
 pub(crate) enum Connection {
     Sqlite(PoolConnection<Sqlite>),
     SqliteTransaction(sqlx::Transaction<'static, Sqlite>),
-    Postgres(PoolConnection<Postgres>),
-    PostgresTransaction(sqlx::Transaction<'static, Postgres>),
+    Postgres(session::Session),
 }
 
 /// A connection taken from a pool. If it is in a transaction, dropping it rolls back.
@@ -56,14 +57,9 @@ impl Pool {
                 pool.begin_with("BEGIN IMMEDIATE").await?,
             ))),
             Self::Postgres { pool, write_lock } => {
-                // At this level, each statement after the lock sees what the previous holder committed.
-                let mut transaction =
-                    pool.begin_with("BEGIN ISOLATION LEVEL READ COMMITTED").await?;
-                // Not sent with BEGIN: the driver rolls back only a transaction whose BEGIN it saw succeed.
-                if let Some(lock) = write_lock {
-                    sqlx::query(*lock).execute(&mut *transaction).await?;
-                }
-                Ok(Session(Connection::PostgresTransaction(transaction)))
+                let mut session = pool.acquire().await?;
+                session.begin(*write_lock).await?;
+                Ok(Session(Connection::Postgres(session)))
             }
         }
     }
@@ -91,12 +87,16 @@ impl Pool {
 impl Session {
     /// Commits the transaction, if there is one.
     pub(crate) async fn commit(self) -> Result<(), sqlx::Error> {
-        match self.0 {
-            Connection::SqliteTransaction(transaction) => transaction.commit().await?,
-            Connection::PostgresTransaction(transaction) => transaction.commit().await?,
-            Connection::Sqlite(_) | Connection::Postgres(_) => return Ok(()),
+        let has_committed = match self.0 {
+            Connection::Sqlite(_) => false,
+            Connection::SqliteTransaction(transaction) => {
+                transaction.commit().await.map(|()| true)?
+            }
+            Connection::Postgres(session) => session.commit().await?,
+        };
+        if has_committed {
+            metrics::counter!("attestry_sql_commits_total").increment(1);
         }
-        metrics::counter!("attestry_sql_commits_total").increment(1);
         Ok(())
     }
 }

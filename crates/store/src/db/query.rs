@@ -159,8 +159,12 @@ impl Statement {
         match connection {
             Connection::Sqlite(it) => self.on_sqlite(it, wanted).boxed(),
             Connection::SqliteTransaction(it) => self.on_sqlite(it, wanted).boxed(),
-            Connection::Postgres(it) => self.on_postgres(it, wanted).boxed(),
-            Connection::PostgresTransaction(it) => self.on_postgres(it, wanted).boxed(),
+            Connection::Postgres(session) => async move {
+                let sql = AssertSqlSafe(dialect::for_postgres(self.sql.as_str())).into_sql_str();
+                let text = sql.clone();
+                session.run(text.as_str(), |it| self.on_postgres(it, sql, wanted).boxed()).await
+            }
+            .boxed(),
         }
     }
 
@@ -175,9 +179,9 @@ impl Statement {
     async fn on_postgres(
         self,
         connection: &mut PgConnection,
+        sql: SqlStr,
         wanted: Wanted,
     ) -> Result<Outcome, Error> {
-        let sql = AssertSqlSafe(dialect::for_postgres(self.sql.as_str()));
         // PostgreSQL refuses NUL in text. A name that contains one must be "not found", not an error.
         run_on!(connection, sql, self, wanted, |text| text.replace('\0', "\u{fffd}"))
     }

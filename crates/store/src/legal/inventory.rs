@@ -40,6 +40,12 @@ pub trait Inventory: Send + Sync {
     /// Every item whose content is not destroyed, in no order.
     fn items(&self) -> Answer<'_, Vec<ItemRecord>>;
 
+    /// The stored bytes of the cases with attachments on which no officer has taken a step yet.
+    #[doc(hidden)]
+    fn unreviewed_attachment_bytes(&self) -> Answer<'_, u64> {
+        Box::pin(async { Ok(0) })
+    }
+
     /// How many submissions of one program, or of all, are not being erased.
     fn count_submissions<'a>(&'a self, program: Option<&'a str>) -> Answer<'a, u64>;
 

@@ -117,6 +117,12 @@ pub struct UnreadTexts {
 
 /// What the database must do so that submissions are found by the text in their files.
 pub trait Texts: Send + Sync {
+    /// The record of attempts to read files, if the store keeps one.
+    #[doc(hidden)]
+    fn attempts(&self) -> Option<&dyn Attempts> {
+        None
+    }
+
     /// Notes that a submission has new files.
     fn note_due(&self, submission: Uuid) -> BoxFuture<'_, Result<(), StoreError>>;
 
@@ -177,4 +183,37 @@ pub trait Texts: Send + Sync {
         program: Option<&'a str>,
         limit: u32,
     ) -> BoxFuture<'a, Result<UnreadTexts, StoreError>>;
+}
+
+/// What is known of the attempts to read a file.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Attempt {
+    /// How many runs of the service have begun one without an end.
+    pub runs: u32,
+    /// Why the reader failed, if it did.
+    pub failure: Option<String>,
+}
+
+/// Attempts to read files, each by the ID that it is stored under and a fingerprint.
+#[doc(hidden)]
+pub trait Attempts: Send + Sync {
+    /// Records that this run of the service begins to read a file.
+    fn begin(&self, file: (Uuid, Term), run: i64) -> BoxFuture<'_, Result<Attempt, StoreError>>;
+
+    /// Records a failure, or without one, forgets the attempt.
+    fn end(
+        &self,
+        file: (Uuid, Term),
+        failure: Option<&'static str>,
+    ) -> BoxFuture<'_, Result<(), StoreError>>;
+
+    /// Forgets the attempts that an orderly shutdown cuts short.
+    fn abandon(&self, run: i64) -> BoxFuture<'_, Result<(), StoreError>>;
+
+    /// The files of an ID on which the reader failed, each with the reason.
+    fn failures(&self, owner: Uuid) -> BoxFuture<'_, Result<Vec<(Term, String)>, StoreError>>;
+
+    /// Forgets all attempts on the files of these IDs.
+    fn reset<'a>(&'a self, owners: &'a [Uuid]) -> BoxFuture<'a, Result<(), StoreError>>;
 }

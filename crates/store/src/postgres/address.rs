@@ -1,6 +1,6 @@
 //! Where a database is, and how to sign in to it.
 
-use std::{fmt, net::IpAddr, time::Duration};
+use std::{fmt, net::IpAddr, panic::RefUnwindSafe, sync::Arc, time::Duration};
 
 use sqlx::{
     ConnectOptions as _, PgConnection,
@@ -32,7 +32,10 @@ const PARAMETERS: [&str; 12] = [
 
 /// A PostgreSQL database and its credentials. It displays without them.
 #[derive(Clone)]
-pub struct Address(PgConnectOptions);
+pub struct Address(PgConnectOptions, Option<PasswordSource>);
+
+/// Gives the password as it is now.
+type PasswordSource = Arc<dyn Fn() -> Option<String> + Send + Sync + RefUnwindSafe>;
 
 impl Address {
     /// Reads a `postgres://` URL. `password` replaces any in the URL. Unless `sslmode` or `PGSSLMODE` says otherwise,
@@ -73,7 +76,22 @@ impl Address {
             options = options.application_name("attestry");
         }
         // PgBouncer refuses this startup parameter by default, and no float is read as text.
-        Ok(Self(options.extra_float_digits(None).statement_cache_capacity(STATEMENTS_KEPT)))
+        Ok(Self(options.extra_float_digits(None).statement_cache_capacity(STATEMENTS_KEPT), None))
+    }
+
+    /// Asks `source` for the password whenever the server refuses the last one, so that a rotation needs no restart.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn renewing_password(
+        self,
+        source: impl Fn() -> Option<String> + Send + Sync + RefUnwindSafe + 'static,
+    ) -> Self {
+        Self(self.0, Some(Arc::new(source)))
+    }
+
+    /// The options with the current password, if it has a source.
+    pub(super) fn renewed(&self) -> Option<PgConnectOptions> {
+        Some(self.0.clone().password(&self.1.as_ref()?()?))
     }
 
     pub(super) const fn options(&self) -> &PgConnectOptions {

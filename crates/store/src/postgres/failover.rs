@@ -18,6 +18,9 @@ const TRUSTED_IDLE: Duration = Duration::from_millis(250);
 /// Connections that are never idle for that long are sampled at this interval: a server can turn read-only under them.
 const SAMPLE_EVERY: Duration = Duration::from_secs(1);
 
+/// A connection that does not answer its check within this time is replaced.
+const CHECK_WITHIN: Duration = Duration::from_secs(3);
+
 /// On a standby, every transaction is read-only.
 const IS_READ_ONLY: &str = "SELECT current_setting('transaction_read_only') = 'on'";
 /// Changes when the server restarts or is replaced, and when the tables are loaded from a dump.
@@ -45,6 +48,11 @@ struct State {
 impl Watch {
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Has every pool replace the connections that are open now.
+    pub(super) fn retire_connections(&self) {
+        self.state().retired_at = Some(Instant::now());
     }
 
     /// Checks a new connection. After a refusal the pool connects again, and so finds a primary that comes later.
@@ -90,10 +98,11 @@ impl Watch {
             }
             state.sampled_at = Some(Instant::now());
         }
-        let is_read_only = sqlx::query_scalar(IS_READ_ONLY).fetch_one(connection).await;
-        if matches!(is_read_only, Ok(true)) {
-            self.state().retired_at = Some(Instant::now());
+        let is_read_only = sqlx::query_scalar(IS_READ_ONLY).fetch_one(connection);
+        let is_read_only = tokio::time::timeout(CHECK_WITHIN, is_read_only).await;
+        if matches!(is_read_only, Ok(Ok(true)) | Err(_)) {
+            self.retire_connections();
         }
-        matches!(is_read_only, Ok(false))
+        matches!(is_read_only, Ok(Ok(false)))
     }
 }

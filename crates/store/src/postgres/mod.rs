@@ -8,11 +8,12 @@ mod nodes;
 mod pooler;
 mod pools;
 pub(crate) mod schema;
+pub(crate) mod session;
 mod snapshot;
 
 use std::{path::Path, sync::Arc};
 
-use sqlx::{PgConnection, postgres::PgConnectOptions};
+use sqlx::PgConnection;
 
 pub use self::{
     address::Address,
@@ -80,7 +81,7 @@ impl From<sqlx::Error> for PostgresError {
 /// A database that this process has to itself, or shares with other nodes.
 pub struct Database {
     name: String,
-    options: PgConnectOptions,
+    address: Arc<Address>,
     contents: Contents,
     /// The ID of this process if it is one node of several.
     node: Option<i64>,
@@ -138,8 +139,8 @@ impl Database {
             const ID: &str = "SELECT (random() * 9e15)::bigint + 4294967296";
             node = Some(sqlx::query_scalar(ID).fetch_one(&mut connection).await?);
         }
-        let options = address.options().clone();
-        Ok(Self { name, options, contents, node, _claim: std::sync::Mutex::new(connection) })
+        let address = Arc::new(address.clone());
+        Ok(Self { name, address, contents, node, _claim: std::sync::Mutex::new(connection) })
     }
 
     /// Host and database name, without credentials.
@@ -168,7 +169,7 @@ impl Database {
         let mut nodes = None;
         if let (Some(id), Pool::Postgres { pool, .. }) = (self.node, &readers) {
             let control =
-                pools::connections(&self.options, Role::Membership, self.node, Some(&watch));
+                pools::connections(&self.address, Role::Membership, self.node, Some(&watch));
             nodes = Some(Nodes::register(id, control, pool.clone()).await?);
         }
         Ok(Stores {
@@ -195,15 +196,15 @@ impl Database {
     }
 
     async fn upgrade(&self) -> Result<(), StoreError> {
-        let pool = pools::connections(&self.options, Role::Ledger, self.node, None);
-        let upgraded = schema::upgrade(&pool).await;
+        let pool = pools::connections(&self.address, Role::Ledger, self.node, None);
+        let upgraded = schema::upgrade(&pool.pool).await;
         pool.close().await;
         upgraded
     }
 
     fn pool(&self, role: Role, watch: Option<&Arc<Watch>>) -> Pool {
         Pool::Postgres {
-            pool: pools::connections(&self.options, role, self.node, watch),
+            pool: pools::connections(&self.address, role, self.node, watch),
             write_lock: role.write_lock(self.node.is_some()),
         }
     }

@@ -10,8 +10,9 @@ use std::{
 };
 
 use attestry_proof::{hash::Hash, size::TreeSize};
-use sqlx::PgPool;
+use futures_util::FutureExt as _;
 
+use super::session::Connections;
 use crate::ledger::{Head, StoreError};
 
 /// A node that sends no heartbeat for this long is evicted.
@@ -21,12 +22,19 @@ const START_MAX: Duration = Duration::from_secs(24 * 3600);
 /// Anyone can ask for a challenge, so the oldest values make room.
 const VALUES_MAX: i64 = 100_000;
 
+/// Runs a statement that never takes long.
+macro_rules! ask {
+    ($session:expr, $query:expr, $method:ident) => {
+        $session.run("", |connection| $query.$method(connection).boxed()).await
+    };
+}
+
 /// This node's view of the others. Every method fails if the database does.
 pub struct Nodes {
     id: i64,
     /// One connection, so that heartbeats and changes of leases happen in order, and wait for no request.
-    control: PgPool,
-    readers: PgPool,
+    control: Connections,
+    readers: Connections,
     /// The leases that this node holds or is asking for. A heartbeat releases all others.
     held: Mutex<HashSet<String>>,
 }
@@ -68,16 +76,16 @@ impl Nodes {
     /// Adds the node as one that is starting.
     pub(super) async fn register(
         id: i64,
-        control: PgPool,
-        readers: PgPool,
+        control: Connections,
+        readers: Connections,
     ) -> Result<Self, StoreError> {
-        sqlx::query(
-            "INSERT INTO cluster_nodes VALUES ($1, now() + make_interval(secs => $2), NULL)",
-        )
-        .bind(id)
-        .bind(START_MAX.as_secs_f64())
-        .execute(&control)
-        .await?;
+        const REGISTER: &str =
+            "INSERT INTO cluster_nodes VALUES ($1, now() + make_interval(secs => $2), NULL)";
+        ask!(
+            control.acquire().await?,
+            sqlx::query(REGISTER).bind(id).bind(START_MAX.as_secs_f64()),
+            execute
+        )?;
         Ok(Self { id, control, readers, held: Mutex::default() })
     }
 
@@ -90,11 +98,11 @@ impl Nodes {
         const ENTER: &str =
             "INSERT INTO cluster_nodes VALUES ($1, now() + make_interval(secs => $2), -1)
             ON CONFLICT (id) DO UPDATE SET expires_at = excluded.expires_at, purged = -1";
-        sqlx::query(ENTER)
-            .bind(self.id)
-            .bind(SILENCE_MAX.as_secs_f64())
-            .execute(&self.control)
-            .await?;
+        ask!(
+            self.control.acquire().await?,
+            sqlx::query(ENTER).bind(self.id).bind(SILENCE_MAX.as_secs_f64()),
+            execute
+        )?;
         Ok(())
     }
 
@@ -108,18 +116,19 @@ impl Nodes {
             WHERE CASE WHEN expires_at < now() AND id <> $1 THEN pg_try_advisory_xact_lock(id) ELSE false END";
         let mut connection = self.control.acquire().await?;
         let renew = sqlx::query(RENEW).bind(self.id).bind(SILENCE_MAX.as_secs_f64());
-        let is_member = renew.execute(&mut *connection).await?.rows_affected() == 1;
+        let is_member = ask!(connection, renew, execute)?.rows_affected() == 1;
         // Read while holding the connection: a name that is added later is also taken later.
         let held: Vec<String> = self.held().iter().cloned().collect();
-        sqlx::query(RELEASE).bind(self.id).bind(held).execute(&mut *connection).await?;
-        sqlx::query(EVICT).bind(self.id).execute(&mut *connection).await?;
+        ask!(connection, sqlx::query(RELEASE).bind(self.id).bind(held), execute)?;
+        ask!(connection, sqlx::query(EVICT).bind(self.id), execute)?;
         Ok(is_member)
     }
 
     /// Gives up the membership and every lease. If that fails, they expire.
     pub(crate) async fn leave(&self) {
         let leave = sqlx::query("DELETE FROM cluster_nodes WHERE id = $1").bind(self.id);
-        let _expires = leave.execute(&self.control).await;
+        let _expires: Result<_, sqlx::Error> =
+            async { ask!(self.control.acquire().await?, leave, execute) }.await;
         self.control.close().await;
     }
 
@@ -127,7 +136,11 @@ impl Nodes {
     pub async fn others(&self) -> Result<u64, StoreError> {
         const OTHERS: &str =
             "SELECT count(*) FROM cluster_nodes WHERE id <> $1 AND purged IS NOT NULL";
-        let others: i64 = sqlx::query_scalar(OTHERS).bind(self.id).fetch_one(&self.control).await?;
+        let others: i64 = ask!(
+            self.control.acquire().await?,
+            sqlx::query_scalar(OTHERS).bind(self.id),
+            fetch_one
+        )?;
         Ok(others.unsigned_abs())
     }
 
@@ -138,7 +151,7 @@ impl Nodes {
             (SELECT value FROM cluster_changes WHERE name = 'members'),
             (SELECT value FROM cluster_changes WHERE name = 'keys') FROM head WHERE only_row = 1";
         let (size, root, policy, members, keys): (i64, Vec<u8>, i64, i64, i64) =
-            sqlx::query_as(STATE).fetch_one(&self.readers).await?;
+            ask!(self.readers.acquire().await?, sqlx::query_as(STATE), fetch_one)?;
         let root = Hash::from_slice(&root).ok_or(StoreError::Corrupt { what: "head", place: 0 })?;
         let head = Head { size: TreeSize(size.unsigned_abs()), root };
         Ok(SharedState { head, policy_version: policy.unsigned_abs(), members, keys })
@@ -156,7 +169,7 @@ impl Nodes {
 
     async fn release(&self, name: &str) -> Result<(), StoreError> {
         let release = sqlx::query("DELETE FROM cluster_leases WHERE name = $1 AND node = $2");
-        release.bind(name).bind(self.id).execute(&self.control).await?;
+        ask!(self.control.acquire().await?, release.bind(name).bind(self.id), execute)?;
         Ok(())
     }
 
@@ -174,35 +187,43 @@ impl Nodes {
                 INSERT INTO cluster_leases SELECT $1, id FROM cluster_nodes WHERE id = $2 FOR KEY SHARE
                 ON CONFLICT DO NOTHING RETURNING node
             ) SELECT EXISTS (SELECT 1 FROM taken) OR EXISTS (SELECT 1 FROM cluster_leases WHERE name = $1 AND node = $2)";
-        Ok(sqlx::query_scalar(TAKE).bind(name).bind(self.id).fetch_one(&self.control).await?)
+        Ok(ask!(
+            self.control.acquire().await?,
+            sqlx::query_scalar(TAKE).bind(name).bind(self.id),
+            fetch_one
+        )?)
     }
 
     /// Asks every node to drop what it keeps of erased content, and returns the number of that purge.
     pub async fn request_purge(&self) -> Result<i64, StoreError> {
         const REQUEST: &str =
             "UPDATE cluster_changes SET value = value + 1 WHERE name = 'purge' RETURNING value";
-        Ok(sqlx::query_scalar(REQUEST).fetch_one(&self.control).await?)
+        Ok(ask!(self.control.acquire().await?, sqlx::query_scalar(REQUEST), fetch_one)?)
     }
 
     /// The purge that this node owes, and whether it is its first since it entered.
     pub async fn purge_due(&self) -> Result<Option<(i64, bool)>, StoreError> {
         const DUE: &str = "SELECT value, purged < 0 FROM cluster_changes, cluster_nodes
             WHERE name = 'purge' AND id = $1 AND purged < value";
-        Ok(sqlx::query_as(DUE).bind(self.id).fetch_optional(&self.readers).await?)
+        Ok(ask!(self.readers.acquire().await?, sqlx::query_as(DUE).bind(self.id), fetch_optional)?)
     }
 
     /// Reports a purge that [`Nodes::purge_due`] returned. One that began before an eviction does not count as a first.
     pub async fn note_purged(&self, (purge, is_first): (i64, bool)) -> Result<(), StoreError> {
         const NOTE: &str =
             "UPDATE cluster_nodes SET purged = $2 WHERE id = $1 AND (purged >= 0 OR $3)";
-        sqlx::query(NOTE).bind(self.id).bind(purge).bind(is_first).execute(&self.control).await?;
+        ask!(
+            self.control.acquire().await?,
+            sqlx::query(NOTE).bind(self.id).bind(purge).bind(is_first),
+            execute
+        )?;
         Ok(())
     }
 
     /// Lets erasures finish without this node, as if it were away, until it calls [`Nodes::enter`] again.
     pub async fn skip_purges(&self) -> Result<(), StoreError> {
         let skip = sqlx::query("UPDATE cluster_nodes SET purged = $2 WHERE id = $1");
-        skip.bind(self.id).bind(i64::MAX).execute(&self.control).await?;
+        ask!(self.control.acquire().await?, skip.bind(self.id).bind(i64::MAX), execute)?;
         Ok(())
     }
 
@@ -210,7 +231,11 @@ impl Nodes {
     pub async fn is_purged(&self, purge: i64) -> Result<bool, StoreError> {
         const DONE: &str =
             "SELECT NOT EXISTS (SELECT 1 FROM cluster_nodes WHERE id <> $1 AND purged < $2)";
-        Ok(sqlx::query_scalar(DONE).bind(self.id).bind(purge).fetch_one(&self.readers).await?)
+        Ok(ask!(
+            self.readers.acquire().await?,
+            sqlx::query_scalar(DONE).bind(self.id).bind(purge),
+            fetch_one
+        )?)
     }
 
     /// Keeps a value for some seconds.
@@ -218,21 +243,29 @@ impl Nodes {
         const PUT: &str = "INSERT INTO cluster_values VALUES ($1, $2, now() + make_interval(secs => $3))
             ON CONFLICT (name) DO UPDATE SET value = excluded.value, expires_at = excluded.expires_at";
         let put = sqlx::query(PUT).bind(&name.0[..]).bind(value).bind(seconds as f64);
-        put.execute(&self.readers).await?;
+        ask!(self.readers.acquire().await?, put, execute)?;
         Ok(())
     }
 
     /// A value that has not expired.
     pub async fn get(&self, name: Hash) -> Result<Option<Vec<u8>>, StoreError> {
         const GET: &str = "SELECT value FROM cluster_values WHERE name = $1 AND expires_at > now()";
-        Ok(sqlx::query_scalar(GET).bind(&name.0[..]).fetch_optional(&self.readers).await?)
+        Ok(ask!(
+            self.readers.acquire().await?,
+            sqlx::query_scalar(GET).bind(&name.0[..]),
+            fetch_optional
+        )?)
     }
 
     /// As [`Nodes::get`], but only one caller ever gets it.
     pub async fn redeem(&self, name: Hash) -> Result<Option<Vec<u8>>, StoreError> {
         const REDEEM: &str =
             "DELETE FROM cluster_values WHERE name = $1 AND expires_at > now() RETURNING value";
-        Ok(sqlx::query_scalar(REDEEM).bind(&name.0[..]).fetch_optional(&self.readers).await?)
+        Ok(ask!(
+            self.readers.acquire().await?,
+            sqlx::query_scalar(REDEEM).bind(&name.0[..]),
+            fetch_optional
+        )?)
     }
 
     /// Takes one from a quota of `burst` that grows by one in each period; `false` if it is used up.
@@ -245,20 +278,20 @@ impl Nodes {
             ON CONFLICT (name) DO UPDATE SET full_at = greatest(cluster_rates.full_at, now()) + make_interval(secs => $2)
             WHERE cluster_rates.full_at <= now() + make_interval(secs => $2 * ($3 - 1))";
         let admit = sqlx::query(ADMIT).bind(name).bind(period.as_secs_f64()).bind(f64::from(burst));
-        Ok(admit.execute(&self.readers).await?.rows_affected() == 1)
+        Ok(ask!(self.readers.acquire().await?, admit, execute)?.rows_affected() == 1)
     }
 
     /// When any node last took a backup, Unix seconds.
     pub async fn last_backup(&self) -> Result<Option<i64>, StoreError> {
         const LAST: &str = "SELECT value FROM cluster_changes WHERE name = 'backup'";
-        Ok(sqlx::query_scalar(LAST).fetch_optional(&self.readers).await?)
+        Ok(ask!(self.readers.acquire().await?, sqlx::query_scalar(LAST), fetch_optional)?)
     }
 
     /// Deletes expired values and unused quotas.
     pub async fn drop_expired(&self) -> Result<(), StoreError> {
         const DROP: &str = "WITH rates AS (DELETE FROM cluster_rates WHERE full_at < now())
             DELETE FROM cluster_values WHERE expires_at < now() OR serial < (SELECT max(serial) - $1 FROM cluster_values)";
-        sqlx::query(DROP).bind(VALUES_MAX).execute(&self.control).await?;
+        ask!(self.control.acquire().await?, sqlx::query(DROP).bind(VALUES_MAX), execute)?;
         Ok(())
     }
 }

@@ -3,12 +3,9 @@
 use std::{sync::Arc, time::Duration};
 
 use futures_util::FutureExt as _;
-use sqlx::{
-    PgConnection, PgPool,
-    postgres::{PgConnectOptions, PgPoolOptions},
-};
+use sqlx::{PgConnection, postgres::PgPoolOptions};
 
-use super::failover::Watch;
+use super::{Address, failover::Watch, session::Connections};
 
 /// Calls an advisory lock function on the lock of a process that has the installation to itself (the first key is
 /// "ATTS"), or on the lock of nodes.
@@ -35,10 +32,11 @@ const SESSION: &str =
     "SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off';
      SET jit = off;";
 
-/// Every connection shares the installation's lock, so the claim outlasts a restart of the server.
+/// Every connection shares the installation's lock, so the claim outlasts a restart of the server. The timeout frees the
+/// write lock of a connection that went silent.
 const SOLE_SESSION: &str = concat!(
     installation_lock!("pg_advisory_lock_shared", sole),
-    "SET idle_in_transaction_session_timeout = '60s'"
+    "SET idle_in_transaction_session_timeout = '30s'"
 );
 
 /// A node that is paused in the middle of a write holds up all others until this timeout.
@@ -90,11 +88,11 @@ impl Role {
 /// A pool that connects on demand, and again after an outage. `node` is the ID of this process if it is one of several.
 /// The pools of a service have a `watch`, which follows it through failovers.
 pub(super) fn connections(
-    options: &PgConnectOptions,
+    address: &Arc<Address>,
     role: Role,
     node: Option<i64>,
     watch: Option<&Arc<Watch>>,
-) -> PgPool {
+) -> Connections {
     let (reusing, admitting) = (watch.cloned(), watch.cloned());
     // A writer also waits for the transactions queued before it.
     let (connections, wait_seconds, settings) = match role {
@@ -105,7 +103,7 @@ pub(super) fn connections(
         Role::Membership => (1, 5, "SET synchronous_commit = local"),
         Role::Audit => (4, 600, "SET default_transaction_read_only = on"),
     };
-    PgPoolOptions::new()
+    let pool = PgPoolOptions::new()
         .max_connections(connections)
         .acquire_timeout(Duration::from_secs(wait_seconds))
         .idle_timeout(None)
@@ -129,7 +127,8 @@ pub(super) fn connections(
             }
             .boxed()
         })
-        .connect_lazy_with(options.clone())
+        .connect_lazy_with(address.options().clone());
+    Connections { pool, address: Arc::clone(address), watch: watch.cloned() }
 }
 
 async fn set_up(

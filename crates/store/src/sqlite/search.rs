@@ -1,5 +1,6 @@
 //! By which words submissions are found, in a SQLite file of its own that no backup needs.
 
+mod attempts;
 mod sketches;
 mod texts;
 

@@ -2,8 +2,8 @@
 
 use attestry_api::{
     intake::submissions::{
-        CustodyInfo, ManifestInfo, ManifestRequest, ProfileInfo, RecordInfo, SubmissionInfo,
-        UNANSWERED_HEADER,
+        CustodyInfo, FailedFileInfo, ManifestInfo, ManifestRequest, ProfileInfo, RecordInfo,
+        RereadInfo, SubmissionInfo, UNANSWERED_HEADER,
     },
     problem::Problem,
 };
@@ -44,6 +44,34 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(profile))
         .routes(routes!(stage_payload))
         .routes(routes!(put_manifest))
+        .routes(routes!(reread))
+}
+
+/// Read again the files on which the service's reader failed (those who may read the content).
+///
+/// The files are indexed and scanned in the background. A scan is logged only if its result differs.
+#[utoipa::path(
+    post, path = "/api/v1/submissions/{id}/reread", tag = "Submissions",
+    params(("id" = uuid::Uuid, Path, description = "Submission")),
+    responses(
+        (status = 200, body = RereadInfo, description = "What is read again, if anything"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller may not read the content"),
+        (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
+    ),
+    security(("request-token" = []))
+)]
+async fn reread(
+    State(app): App,
+    Path(id): Path<String>,
+    body: SignedBody,
+) -> Result<Json<RereadInfo>, Problem> {
+    let reread = app.service.reread(&body.key, submission_id(&id)?).await?;
+    let files = reread
+        .files
+        .into_iter()
+        .map(|(sha256, reason)| FailedFileInfo { sha256: sha256.to_hex(), reason });
+    Ok(Json(RereadInfo { is_queued: reread.is_queued, files: files.collect() }))
 }
 
 pub(in crate::routes) fn info(

@@ -70,6 +70,7 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
     }
     let mut orphans = pdf.doc.prune_objects().len();
     let areas = job.areas_on(bytes);
+    job.budget.allow_pages(bytes.len());
     let changes = Changes::find(job, path, &pdf, &areas)?;
     if job.album.is_some() {
         attachments::anonymize(job, path, &mut pdf);

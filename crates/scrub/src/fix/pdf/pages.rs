@@ -73,6 +73,10 @@ impl Changes {
             let own = planned.iter().filter(|it| it.page == number).map(on_page);
             let own: Vec<Rect> = own.collect::<Option<_>>().ok_or(Reason::Broken)?;
             let mut looked = view_redacted(&shared, &page, &own, job.is_anonymizing());
+            job.budget.count_page(looked.canvas.work());
+            if !job.budget.has_room_for_pages() {
+                return Err(Reason::TooLarge);
+            }
             if !own.is_empty() {
                 changes.boxed.insert(id, areas::links(&pdf.doc, &page, &own));
             }

@@ -55,6 +55,12 @@ fn workbook(scan: &mut Scan<'_>, site: &Site, part: &str, stream: &[u8]) {
     let is_wide = all.first().is_some_and(|first| u16_at(first.content, 0) == Some(0x0600));
     let sheets = sheets(&all, is_wide);
     let mut book = Book::new(part, is_wide, shared(&all));
+    let cells = all.iter().filter(|record| record.kind == 0xfd);
+    let shown =
+        cells.filter_map(|cell| book.shared.get(size_at(cell.content, 6)?)).map(String::len);
+    if shown.fold(0, usize::saturating_add) > stream.len() + crate::limits::SHARED_TEXT_BYTES_MAX {
+        return scan.refuse(site, Some(part), Kind::Ole, Reason::TooLarge);
+    }
     for (at, record) in all.iter().enumerate() {
         if matches!(record.kind, 0x809 | 0x409 | 0x209)
             && let Some((name, state)) = sheets.get(&record.at)

@@ -15,6 +15,7 @@ use super::sheet::surface::Surface;
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
+use crate::limits::SHARED_TEXT_BYTES_MAX;
 use crate::picture::raster::{Raster, region};
 use crate::read::office::address::cell_of;
 use crate::read::rest::Rest;
@@ -47,8 +48,15 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, package: &mut Package) {
     let strings = &resources.strings;
     let used: Vec<AtomicBool> = strings.iter().map(|_| AtomicBool::new(false)).collect();
     let mut texts: Vec<(&Sheet, String, Surface)> = Vec::new();
+    let (mut room, longest) =
+        (SHARED_TEXT_BYTES_MAX, strings.iter().map(String::len).max().unwrap_or(0));
     for sheet in &sheets {
         let Some(text) = package.take(&sheet.part) else { continue };
+        let Some(left) = room.checked_sub(repeated_bytes(&text, &resources, longest)) else {
+            scan.refuse(site, Some(&sheet.part), Kind::Xlsx, Reason::TooLarge);
+            continue;
+        };
+        room = left;
         let surface = surface(package, &sheet.part, &text, &resources);
         covered_images(scan, site, package, sheet, &surface);
         texts.push((sheet, text, surface));
@@ -82,6 +90,22 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, package: &mut Package) {
             }
         }
     }
+}
+
+/// By how much the shared strings that a sheet's cells show are longer than the sheet itself.
+fn repeated_bytes(sheet: &str, resources: &Resources, longest: usize) -> usize {
+    // A quick upper bound spares most sheets a second pass.
+    let cells = memchr::memmem::find_iter(sheet.as_bytes(), "v>").count();
+    let mut shown = cells.saturating_mul(longest);
+    if shown > sheet.len() + SHARED_TEXT_BYTES_MAX / 256 {
+        shown = 0;
+        each_cell(sheet, &resources.colours, |cell| {
+            shown = shown.saturating_add(
+                resources.string_of(cell).map_or(0, |at| resources.strings[at].len()),
+            );
+        });
+    }
+    shown.saturating_sub(sheet.len())
 }
 
 fn surface(package: &Package, part: &str, text: &str, resources: &Resources) -> Surface {

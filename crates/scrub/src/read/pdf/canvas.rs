@@ -198,9 +198,17 @@ pub(crate) struct Canvas {
     pub(crate) order: u32,
     pub(crate) points: usize,
     pub(crate) operators: usize,
+    /// How often a form was run.
+    pub(crate) form_runs: usize,
 }
 
 impl Canvas {
+    /// The effort of painting it, in operators.
+    pub(crate) const fn work(&self) -> usize {
+        const FORM_RUN: usize = 50;
+        self.operators + self.glyphs.len() + self.form_runs * FORM_RUN
+    }
+
     pub(crate) fn next_order(&mut self) -> u32 {
         self.order = self.order.saturating_add(1);
         self.order

@@ -79,7 +79,6 @@ pub(crate) struct Runner<'d> {
     /// Whether the form that is being run belongs to a layer that is off.
     is_form_off: bool,
     forms: Vec<ObjectId>,
-    form_runs: usize,
     pub(super) brush: Brush,
     /// What annotations paint that may hide something, though not by itself.
     pub(super) thin: Vec<Thin>,
@@ -109,7 +108,6 @@ impl<'d> Runner<'d> {
             is_off: false,
             is_form_off: false,
             forms: Vec::new(),
-            form_runs: 0,
             brush: Brush::Shape,
             thin: Vec::new(),
             tints: Vec::new(),
@@ -476,8 +474,8 @@ impl<'d> Runner<'d> {
         stream: &'d lopdf::Stream,
         outer: Option<&'d Dictionary>,
     ) {
-        self.form_runs += 1;
-        if self.form_runs > FORM_RUNS_MAX {
+        self.canvas.form_runs += 1;
+        if self.canvas.form_runs > FORM_RUNS_MAX {
             self.canvas.troubles.insert(Reason::TooLarge);
             return;
         }

@@ -47,6 +47,7 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, bytes: &[u8]) {
         Err(reason) => return scan.refuse(site, None, Kind::Pdf, reason),
     };
     scan.was_read(site, Kind::Pdf, bytes, None);
+    scan.budget.allow_pages(bytes.len());
     if pdf.doc.was_encrypted() {
         let location = scan.at(site, Notice::EmptyPassword);
         scan.notice(Notice::EmptyPassword, location, "", 1);

@@ -47,6 +47,11 @@ pub(super) fn read(scan: &mut Scan<'_>, reading: &Reading<'_>) -> Shown {
     let scanner = scan.scanner();
     let mut placements = Placements::default();
     for (chunk, first) in ids.chunks(AT_ONCE).zip((0..).step_by(AT_ONCE)) {
+        if !scan.budget.has_room_for_pages() {
+            let part = format!("pages {} to {}", first + 1, ids.len());
+            scan.refuse(reading.site, Some(&part), Kind::Pdf, Reason::TooLarge);
+            break;
+        }
         let numbered: Vec<(u32, ObjectId)> = (first + 1..).zip(chunk.iter().copied()).collect();
         let told: Vec<Option<Told>> = numbered
             .par_iter()
@@ -62,6 +67,7 @@ pub(super) fn read(scan: &mut Scan<'_>, reading: &Reading<'_>) -> Shown {
         for (number, told) in (first + 1..).zip(told) {
             match told {
                 Some(told) => {
+                    scan.budget.count_page(told.looked.canvas.work());
                     tell(scan, reading, number, &told);
                     if let Err(reason) = placements.note(number, &told.looked) {
                         refuse(scan, reading, number, ", images", reason);

@@ -62,6 +62,8 @@ pub(super) fn read(scan: &mut Scan<'_>, reading: &Reading<'_>, bytes: &[u8]) {
         let left = scan.budget.left().saturating_sub(pdf.spent());
         match Pdf::open(&bytes[..*end], pdf.limits, left) {
             Ok(old) => {
+                // Its pages are compared with the current ones.
+                scan.budget.allow_pages(2 * end);
                 gone += revision(scan, reading, number, &old);
                 scan.budget.spent(old.spent());
             }
@@ -99,10 +101,15 @@ fn revision(scan: &mut Scan<'_>, reading: &Reading<'_>, number: u32, old: &Pdf) 
     let mut block = Block::new(&format!("revision {number}"));
     let mut lost: Vec<(u32, String)> = Vec::new();
     for (page, id) in (1..).zip(old.pages()) {
+        if !scan.budget.has_room_for_pages() {
+            let part = format!("revision {number}, from page {page}");
+            scan.refuse(reading.site, Some(&part), Kind::Pdf, Reason::TooLarge);
+            break;
+        }
         let Some(was) = old.page(id) else { continue };
-        let now = new.page(id);
-        let had = lines_of(&view(&shared, &was));
-        let has = now.map(|now| lines_of(&view(reading.shared, &now))).unwrap_or_default();
+        let (had, has) = (view(&shared, &was), new.page(id).map(|now| view(reading.shared, &now)));
+        scan.budget.count_page(had.canvas.work() + has.as_ref().map_or(0, |it| it.canvas.work()));
+        let (had, has) = (lines_of(&had), has.as_ref().map(lines_of).unwrap_or_default());
         let has: BTreeSet<&String> = has.iter().collect();
         lost.extend(had.iter().filter(|line| !has.contains(line)).map(|l| (page, l.clone())));
     }

@@ -3,7 +3,6 @@
 use std::{
     collections::{BTreeMap, HashSet},
     io::{self, Write},
-    sync::Arc,
 };
 
 use attestry_export::{
@@ -18,7 +17,8 @@ use attestry_proof::{
         production::{self, Details},
     },
 };
-use attestry_scrub::{Scanner, Transcript};
+use attestry_scrub::Transcript;
+use attestry_worker::{InMemory, Lane};
 use futures_util::StreamExt as _;
 use md5::{Digest as _, Md5};
 use tokio::runtime::Handle;
@@ -26,7 +26,10 @@ use uuid::Uuid;
 
 use crate::{
     audit::AuditService,
-    intake::texts::{FILE_BYTES_MAX, TEXT_BYTES_MAX},
+    intake::{
+        reader::{Reader, attempted},
+        texts::{FILE_BYTES_MAX, TEXT_BYTES_MAX},
+    },
 };
 
 /// Most files whose text is extracted, so that the index of a pack stays within its limit.
@@ -42,7 +45,7 @@ const SMALL_BYTES_MAX: u64 = 256 << 10;
 struct Recent {
     id: Uuid,
     bytes: u64,
-    files: BTreeMap<Hash, (Vec<u8>, [u8; 16])>,
+    files: BTreeMap<Hash, (bytes::Bytes, [u8; 16])>,
 }
 
 /// The files of one archive, while it is written on a thread of its own.
@@ -50,7 +53,7 @@ pub(super) struct Natives<'a> {
     service: &'a AuditService,
     runtime: &'a Handle,
     /// `None` unless the pack is a production.
-    scanner: Option<Arc<Scanner>>,
+    reader: Option<Reader>,
     /// For each file that was read, whether it has text.
     texts: BTreeMap<Hash, bool>,
     recent: Recent,
@@ -62,9 +65,9 @@ impl<'a> Natives<'a> {
         runtime: &'a Handle,
         is_production: bool,
     ) -> io::Result<Self> {
-        let scanner = is_production.then(|| service.intake.transcriber(false));
-        let scanner = scanner.transpose().map_err(io::Error::other)?;
-        Ok(Self { service, runtime, scanner, texts: BTreeMap::new(), recent: Recent::default() })
+        let reader = is_production.then(|| service.intake.text_reader(Lane::Background));
+        let reader = reader.transpose().map_err(io::Error::other)?;
+        Ok(Self { service, runtime, reader, texts: BTreeMap::new(), recent: Recent::default() })
     }
 
     pub(super) fn has_text(&self, file: Hash) -> bool {
@@ -93,21 +96,30 @@ impl<'a> Natives<'a> {
         let is_new = native.size <= FILE_BYTES_MAX
             && self.texts.len() < TEXTS_MAX
             && !self.texts.contains_key(&native.sha256);
-        let scanner = self.scanner.clone().filter(|_| is_new);
+        let reader = self.reader.clone().filter(|_| is_new);
         let (mut md5, mut bytes) = (Md5::new(), Vec::new());
         while let Some(piece) = runtime.block_on(pieces.next()) {
             let piece = piece.map_err(io::Error::other)?;
             md5.update(&piece);
             file.write_all(&piece)?;
-            bytes.extend_from_slice(if is_kept || scanner.is_some() { &piece } else { &[] });
+            bytes.extend_from_slice(if is_kept || reader.is_some() { &piece } else { &[] });
         }
         let found = file.close();
         if found != native.sha256 {
             let Native { path, sha256, .. } = native;
             return Err(io::Error::other(format!("{path} has SHA-256 {found}, not {sha256}")));
         }
-        if let Some(scanner) = scanner {
-            let transcript = scanner.transcribe(&native.path, &bytes, TEXT_BYTES_MAX);
+        let bytes = bytes::Bytes::from(bytes);
+        if let Some(reader) = reader {
+            let files = InMemory(vec![bytes.clone()]);
+            let read = runtime.block_on(
+                service
+                    .intake
+                    .workers()
+                    .transcribe(&reader.job([&native.path], &files), TEXT_BYTES_MAX),
+            );
+            // Like any file that cannot be read, it is produced without text.
+            let transcript = attempted(read).map_err(io::Error::other)?.unwrap_or_default();
             let text = plain(&transcript, &native.path);
             self.texts.insert(native.sha256, !text.is_empty());
             if !text.is_empty() {

@@ -19,7 +19,7 @@ use super::invitee::{INVITEES_MAX, Invitee, RowProblem, address_key, check};
 /// Largest file.
 pub const ROSTER_BYTES_MAX: usize = 8 << 20;
 /// Most memory for its cells, and most bytes unpacked.
-const CELLS_BYTES_MAX: usize = 64 << 20;
+pub(crate) const CELLS_BYTES_MAX: usize = 64 << 20;
 
 /// A list of people.
 #[derive(Clone, Debug)]
@@ -88,8 +88,15 @@ pub fn read_with_roles(
     sheet: Option<&str>,
     reads_roles: bool,
 ) -> Result<Roster, RosterError> {
-    let sheets = sheets(rules, bytes)?;
-    let (sheet, columns) = choose(&sheets, sheet)?;
+    in_sheets(&sheets(rules, bytes)?, sheet, reads_roles)
+}
+
+pub(crate) fn in_sheets(
+    sheets: &[Sheet],
+    sheet: Option<&str>,
+    reads_roles: bool,
+) -> Result<Roster, RosterError> {
+    let (sheet, columns) = choose(sheets, sheet)?;
     let mut roster = Roster {
         sheet: sheet.name.clone(),
         columns: columns.titles(sheet, columns.others().chain([columns.email])),
@@ -133,20 +140,29 @@ pub(crate) fn sheets(rules: RuleSet, bytes: &[u8]) -> Result<Vec<Sheet>, RosterE
     if bytes.len() > ROSTER_BYTES_MAX {
         return Err(RosterError::TooLarge);
     }
+    Scanner::new(rules)
+        .with_limits(limits())
+        .sheets("list", bytes, CELLS_BYTES_MAX)
+        .map_err(unusable)
+}
+
+pub(crate) fn limits() -> Limits {
     let unpacked = CELLS_BYTES_MAX as u64;
-    let limits = Limits {
+    Limits {
         depth_max: 1,
         entry_bytes_max: unpacked,
         stream_bytes_max: unpacked,
         total_bytes_max: unpacked,
         ..Limits::default()
-    };
-    let sheets = Scanner::new(rules).with_limits(limits).sheets("list", bytes, CELLS_BYTES_MAX);
-    sheets.map_err(|error| match error {
+    }
+}
+
+pub(crate) const fn unusable(error: SheetsError) -> RosterError {
+    match error {
         SheetsError::NotATable => RosterError::NotATable,
         SheetsError::Unreadable => RosterError::Unreadable,
         SheetsError::TooLarge => RosterError::TooLarge,
-    })
+    }
 }
 
 /// Never picks one of several lists: another sheet may hold former or rejected contractors.

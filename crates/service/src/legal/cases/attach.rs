@@ -1,7 +1,7 @@
 //! Files that whoever sent a notice attaches by the case link: sealed under the case's key like the notice,
 //! for the officers of the case alone.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::atomic::Ordering};
 
 use attestry_log::LogError;
 use attestry_proof::{
@@ -68,12 +68,36 @@ impl LegalService {
         let said = self.kernel.ledger.parties().answers(record.id).await?;
         if !is_said(&said, digest) {
             require_room(&record, &said)?;
+            self.require_share(&record, bytes.len() as u64).await?;
             self.store_unstated(record.id, sha256, bytes).await?;
             self.store_unstated(record.id, digest, written).await?;
             self.record_file(record.id, &answer, digest).await?;
             self.note_stated(record.id, &[sha256, digest]).await;
         }
         self.case_by_link(secret).await
+    }
+
+    /// Anyone can file a notice, so those on which no officer has acted share one limit on storage.
+    async fn require_share(&self, record: &CaseRecord, bytes: u64) -> Result<(), ServiceError> {
+        let is_unreviewed = matches!(record.state, CaseState::Received | CaseState::Acknowledged);
+        let Some(inventory) = self.kernel.ledger.legal().inventory().filter(|_| is_unreviewed)
+        else {
+            return Ok(());
+        };
+        if inventory.unreviewed_attachment_bytes().await? + bytes
+            <= self.attachment_bytes_max.load(Ordering::Relaxed)
+        {
+            return Ok(());
+        }
+        tracing::warn!(
+            "an attachment was refused, because new notices have filled --max-attachments-mib"
+        );
+        let reason = "there is no room for attachments now; your notice is filed, and you can attach files once an officer has taken it up";
+        Err(ServiceError::CaseStep {
+            case: record.id,
+            state: record.state,
+            reason: reason.to_owned(),
+        })
     }
 
     /// Records that a file came. Others may come at the same moment: if so, it is asked anew whether there is

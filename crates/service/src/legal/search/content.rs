@@ -13,15 +13,16 @@ use attestry_proof::{
         fields::Digest,
     },
 };
-use attestry_scrub::{Scanner, Transcript};
+use attestry_scrub::Transcript;
 use attestry_store::ledger::KeyRecord;
+use attestry_worker::Lane;
 use futures_util::future::join_all;
 use uuid::Uuid;
 
 use super::{FoundItems, LookedFor, Searched, query::alternatives};
 use crate::{
     Rejection, ServiceError,
-    intake::{sketch::Sketch, words::words},
+    intake::{reader::Reader, sketch::Sketch, words::words},
     kernel::{access::Stated, authorize::Action},
     legal::LegalService,
 };
@@ -32,6 +33,8 @@ const SNIPPET_CHARS: usize = 160;
 const FILE_BYTES_MAX: u64 = 16 << 20;
 /// Time after which no other file is opened for the snippets of one answer.
 const SNIPPETS_WITHIN: Duration = Duration::from_secs(3);
+/// A file that takes longer gives no snippet.
+const SNIPPET_READ_MAX: Duration = Duration::from_secs(15);
 /// Submissions whose files are read at the same time.
 const AT_ONCE: usize = 4;
 
@@ -149,11 +152,12 @@ impl LegalService {
             (None, Some(query)) => Sought::Words(words(&alternatives(query)?.join(" "))),
             (None, None) => return Ok(answer),
         });
-        let (scanner, until) = (self.intake.transcriber(false)?, Instant::now() + SNIPPETS_WITHIN);
+        let (reader, until) =
+            (self.intake.text_reader(Lane::Request)?, Instant::now() + SNIPPETS_WITHIN);
         for some in ids.chunks(AT_ONCE) {
             let mut reading = Vec::new();
             for id in some {
-                reading.push(Box::pin(self.snippet(officer, *id, &sought, &scanner, until)));
+                reading.push(Box::pin(self.snippet(officer, *id, &sought, &reader, until)));
             }
             let read = join_all(reading).await;
             for (id, snippet) in some.iter().zip(read) {
@@ -177,7 +181,7 @@ impl LegalService {
         officer: &KeyRecord,
         submission: Uuid,
         sought: &Arc<Sought>,
-        scanner: &Arc<Scanner>,
+        reader: &Reader,
         until: Instant,
     ) -> Result<Option<Snippet>, ServiceError> {
         self.kernel.submission_for(officer, Action::ReadContent, submission).await?;
@@ -191,7 +195,9 @@ impl LegalService {
             }
             let sought = Arc::clone(sought);
             let passage = move |transcript: Transcript| sought.passage(&transcript);
-            let passage = self.intake.with_transcript(submission, &file, scanner, passage).await?;
+            let passage = self.intake.with_transcript(submission, &file, reader, passage);
+            let Ok(passage) = tokio::time::timeout(SNIPPET_READ_MAX, passage).await else { break };
+            let passage = passage?;
             if let Some((score, text)) = passage.filter(|(score, _)| *score > best_score) {
                 best_score = score;
                 best = Some(Snippet { path: file.path, sha256: file.sha256, text });

@@ -5,10 +5,11 @@ use std::collections::BTreeSet;
 
 use attestry_platform::cause::Cause;
 use attestry_proof::hash::Hash;
-use attestry_scrub::{DenyList, Scanner};
+use attestry_scrub::DenyList;
+use attestry_worker::Lane;
 use uuid::Uuid;
 
-use crate::{Rejection, ServiceError, kernel::policies::Policies, legal::LegalService};
+use crate::{Rejection, ServiceError, intake::scan_files::Contents, legal::LegalService};
 
 /// Fewest and most letters and digits of an excerpt that count: fewer stand everywhere.
 const LETTERS: (usize, usize) = (12, 120);
@@ -19,7 +20,7 @@ const FEW_FILES_MAX: u64 = 20_000;
 
 /// Words that are looked for, however they are spaced, accented and punctuated.
 #[derive(Clone, Debug)]
-pub(super) struct Excerpt(DenyList);
+pub(super) struct Excerpt(String);
 
 impl Excerpt {
     /// # Errors
@@ -37,7 +38,9 @@ impl Excerpt {
             return Err(malformed(reason).because(Cause::ExcerptTooShort { found, required }));
         }
         let text = &text[..end.map_or(text.len(), |(at, _)| at)];
-        DenyList::of_phrases([text]).map(Self).map_err(|error| malformed(error.to_string()).into())
+        DenyList::of_phrases([text])
+            .map(|_| Self(text.to_owned()))
+            .map_err(|error| malformed(error.to_string()).into())
     }
 }
 
@@ -66,22 +69,23 @@ impl LegalService {
         let stored: BTreeSet<Hash> =
             self.kernel.vault.stored(submission, &digests).await?.into_iter().collect();
         files.retain(|(_, sha256)| stored.contains(sha256));
-        self.files_have_excerpt(submission, files, excerpt).await
+        self.files_have_excerpt((submission, Lane::Request), files, excerpt).await
     }
 
-    /// Whether an excerpt stands in one of these files, which are stored under `id`.
+    /// Whether an excerpt stands in one of these files, which are stored under `owner`.
     pub(super) async fn files_have_excerpt(
         &self,
-        id: Uuid,
+        (owner, lane): (Uuid, Lane),
         files: BTreeSet<(String, Hash)>,
         excerpt: &Excerpt,
     ) -> Result<bool, ServiceError> {
-        let list = excerpt.0.clone();
-        let scanner = move |policies: &Policies| {
-            let rules = policies.reading_rules()?;
-            Ok(Scanner::new(rules).with_deny_list(list))
-        };
-        let report = self.intake.search_files(id, files, scanner).await?;
+        let mut reader = self.intake.text_reader(lane)?.with_ocr(self.intake.pictures.get());
+        reader.phrase = Some(excerpt.0.clone());
+        let (names, files) = files.into_iter().unzip();
+        let report = self
+            .intake
+            .scan_files(&reader, names, Contents::Stored { owner, files, is_new: false })
+            .await?;
         Ok(report.findings.iter().any(|finding| finding.rule == FOUND))
     }
 }

@@ -5,6 +5,7 @@
 
 use std::{
     collections::{BTreeSet, HashMap, HashSet},
+    sync::Arc,
     time::{Duration, Instant},
 };
 
@@ -15,13 +16,15 @@ use attestry_proof::{
 use attestry_scrub::Transcript;
 use attestry_store::{ledger::KeyRecord, legal::search::Term};
 use attestry_vault::SubmissionKey;
+use attestry_worker::Lane;
 use futures_util::future::try_join_all;
 use uuid::Uuid;
 
-use super::{LookedFor, excerpt::Excerpt, query::alternatives};
+use super::{LookedFor, excerpt::Excerpt, item_reads::Started, query::alternatives};
 use crate::{
     Rejection, ServiceError,
     intake::{
+        IntakeService,
         index::{TERMS, short},
         sketch::Sketch,
         texts::{FILE_BYTES_MAX, FileText, unless_damaged},
@@ -101,71 +104,80 @@ pub(in crate::legal) struct ItemIndex {
 }
 
 impl LegalService {
-    /// Overwrites the terms of what was changed or destroyed, and reads new items for at most about `within`.
+    /// Overwrites the terms of what was changed or destroyed, and waits at most about `within` for new items to be read.
     pub(in crate::legal) async fn index_items(
         &self,
+        within: Duration,
+    ) -> Result<ItemIndex, ServiceError> {
+        self.index_items_of(&[ItemKind::Draft, ItemKind::Attachments], within).await
+    }
+
+    /// The same, but only items of these kinds are read and waited for. Reads go on after that time.
+    pub(in crate::legal) async fn index_items_of(
+        &self,
+        kinds: &[ItemKind],
         within: Duration,
     ) -> Result<ItemIndex, ServiceError> {
         let (started, search) = (Instant::now(), self.kernel.ledger.search());
         let key = self.kernel.vault.submission_key(TERMS).await?;
         let mut index = {
-            let _alone = self.indexing_items.lock().await;
+            let mut revisions = self.item_reads.revisions.lock().await;
             let records = self.item_records().await?.into_iter();
             let items: HashMap<_, _> = records.map(|it| (revision_id(&it), it)).collect();
             let known = search.find(&[term(&key, By::Indexed)], None, u32::MAX).await?;
             let (known, stale): (Vec<Uuid>, Vec<Uuid>) =
                 known.into_iter().partition(|id| items.contains_key(id));
+            let known: HashSet<Uuid> = known.into_iter().collect();
+            *revisions = items.keys().map(|id| (*id, known.contains(id))).collect();
             if !stale.is_empty() {
                 search.forget(&stale).await?;
+                self.intake.workers().retire_all();
             }
-            let known: HashSet<Uuid> = known.into_iter().collect();
             let due = items.keys().filter(|id| !known.contains(id)).copied().collect();
             ItemIndex { key, items, due }
         };
-        while started.elapsed() < within
-            && let Some(id) = index.due.pop()
-        {
-            // An erasure waits for this, and then removes what was read.
-            let _alone = self.indexing_items.lock().await;
-            let terms = self.item_terms(&index.key, index.items[&id].clone()).await?;
-            search.keep(&terms.into_iter().map(|term| (term, id)).collect::<Vec<_>>()).await?;
+        let mut waiting = Vec::from_iter(
+            index.due.iter().copied().filter(|id| kinds.contains(&index.items[id].kind)),
+        );
+        while !waiting.is_empty() && started.elapsed() < within {
+            let ended = self.item_reads.ended.notified();
+            for id in &waiting {
+                if let Some(read) = self.item_reads.start(*id, index.items[id].kind).await {
+                    self.read_item(&index.key, index.items[id].clone(), read).await?;
+                }
+            }
+            self.item_reads.retain_due(&mut waiting).await;
+            if !waiting.is_empty() {
+                let left = within.saturating_sub(started.elapsed()).min(NEWEST_WITHIN);
+                let _or_look_again = tokio::time::timeout(left, ended).await;
+                self.item_reads.retain_due(&mut waiting).await;
+                self.item_reads.require_no_outage(&waiting)?;
+            }
         }
+        self.item_reads.retain_due(&mut index.due).await;
         Ok(index)
     }
 
     /// Keeps the index close to the inventory, so that searches find little left to read.
     pub(crate) async fn follow_items(&self) -> Result<bool, ServiceError> {
-        Ok(!Box::pin(self.index_items(NEWEST_WITHIN)).await?.due.is_empty())
+        // The same job indexes submissions, which must not wait for a slow attachment.
+        Ok(!Box::pin(self.index_items(Duration::from_millis(200))).await?.due.is_empty())
     }
 
-    async fn item_terms(
+    /// Begins to read an item in the background. No lock is held meanwhile.
+    async fn read_item(
         &self,
         key: &SubmissionKey,
         record: ItemRecord,
-    ) -> Result<BTreeSet<Term>, ServiceError> {
-        let (id, mut terms) = (record.vault_id, BTreeSet::from([term(key, By::Indexed)]));
-        let Some(item) = unless_damaged(id, self.open_item(record).await)? else {
-            terms.insert(term(key, By::Unreadable));
-            return Ok(terms);
-        };
-        let names = item.files.iter().filter_map(|file| Some(file.path.split_once('/')?.1));
-        for name in names.chain(item.title.as_deref()) {
-            terms.extend(words(name).iter().map(|word| term(key, By::Word(word))));
-        }
-        let scanner = self.intake.transcriber(true)?;
-        for file in &item.files {
-            terms.insert(term(key, By::File(file.sha256)));
-            let read = self.intake.with_transcript(id, file, &scanner, FileText::of);
-            let text =
-                if file.size > FILE_BYTES_MAX { None } else { unless_damaged(id, read.await)? };
-            if text.as_ref().is_none_or(|text| text.is_partial) {
-                terms.insert(term(key, By::Unreadable));
-            }
-            let Some(text) = text else { continue };
-            terms.extend(text.words.iter().map(|word| term(key, By::Word(word))));
-            terms.extend(text.sketch.hashes().map(|hash| term(key, By::Mark(hash))));
-        }
-        Ok(terms)
+        read: Started,
+    ) -> Result<(), ServiceError> {
+        let item = unless_damaged(record.vault_id, self.open_item(record).await)?;
+        let (intake, key) = (Arc::clone(&self.intake), key.clone());
+        self.intake.spawn(async move {
+            let terms = item_terms(&intake, &key, item).await;
+            read.finish(intake.kernel.ledger.search(), terms).await;
+        });
+        Ok(())
     }
 
     /// The revisions that have all of these.
@@ -254,10 +266,15 @@ impl LegalService {
             let alike: HashSet<Uuid> = alike.into_iter().map(|(_, id)| id).collect();
             left.retain(|(id, _)| copies.contains(id) || alike.contains(id));
         }
+        let not_yet_read: HashSet<&Uuid> = index.due.iter().collect();
         let (excerpt, mut read) = (looked_for.excerpt.as_deref().map(Excerpt::new).transpose()?, 0);
         for (id, record) in left {
             let example = example.filter(|_| !copies.contains(&id));
             let is_read = excerpt.is_some() || example.is_some();
+            // It is counted as unread, and its reader may be stuck.
+            if is_read && record.kind == ItemKind::Attachments && not_yet_read.contains(&id) {
+                continue;
+            }
             read += usize::from(is_read);
             if is_read && read > READ_MAX {
                 answer.unread += 1;
@@ -317,24 +334,62 @@ impl LegalService {
         excerpt: Option<&Excerpt>,
         example: Option<&Sketch>,
     ) -> Result<bool, ServiceError> {
-        let id = item.record.vault_id;
+        let (id, lane) = (item.record.vault_id, lane_of(item, Lane::Request));
         if let Some(excerpt) = excerpt {
             let files = item.files.iter().map(|file| (file.path.clone(), file.sha256)).collect();
-            if !self.files_have_excerpt(id, files, excerpt).await? {
+            if !self.files_have_excerpt((id, lane), files, excerpt).await? {
                 return Ok(false);
             }
         }
         let Some(example) = example else { return Ok(true) };
-        let scanner = self.intake.transcriber(true)?;
+        let reader = self.intake.text_reader(lane)?.with_ocr(self.intake.pictures.get());
         for file in item.files.iter().filter(|file| file.size <= FILE_BYTES_MAX) {
             let example = example.clone();
             let is_like = move |text: Transcript| example.finds(&Sketch::of(&text.body));
-            if self.intake.with_transcript(id, file, &scanner, is_like).await? {
+            if self.intake.with_transcript(id, file, &reader, is_like).await? {
                 return Ok(true);
             }
         }
         Ok(false)
     }
+}
+
+/// Anyone can attach files to a notice.
+fn lane_of(item: &Item, otherwise: Lane) -> Lane {
+    if item.record.kind == ItemKind::Attachments { Lane::Anonymous } else { otherwise }
+}
+
+/// The terms of an item; of `None`, those of one that cannot be opened.
+async fn item_terms(
+    intake: &IntakeService,
+    key: &SubmissionKey,
+    item: Option<Item>,
+) -> Result<BTreeSet<Term>, ServiceError> {
+    let mut terms = BTreeSet::from([term(key, By::Indexed)]);
+    let Some(item) = item else {
+        terms.insert(term(key, By::Unreadable));
+        return Ok(terms);
+    };
+    let names = item.files.iter().filter_map(|file| Some(file.path.split_once('/')?.1));
+    for name in names.chain(item.title.as_deref()) {
+        terms.extend(words(name).iter().map(|word| term(key, By::Word(word))));
+    }
+    let (id, reader) = (
+        item.record.vault_id,
+        intake.text_reader(lane_of(&item, Lane::Background))?.with_ocr(intake.pictures.get()),
+    );
+    for file in &item.files {
+        terms.insert(term(key, By::File(file.sha256)));
+        let read = intake.with_transcript(id, file, &reader, FileText::of);
+        let text = if file.size > FILE_BYTES_MAX { None } else { unless_damaged(id, read.await)? };
+        if text.as_ref().is_none_or(|text| text.is_partial) {
+            terms.insert(term(key, By::Unreadable));
+        }
+        let Some(text) = text else { continue };
+        terms.extend(text.words.iter().map(|word| term(key, By::Word(word))));
+        terms.extend(text.sketch.hashes().map(|hash| term(key, By::Mark(hash))));
+    }
+    Ok(terms)
 }
 
 impl ItemIndex {

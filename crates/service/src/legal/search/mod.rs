@@ -8,6 +8,7 @@
 mod content;
 mod excerpt;
 mod find;
+pub(super) mod item_reads;
 mod items;
 mod query;
 

@@ -50,6 +50,14 @@ impl Inventory for SqlLedger {
         .boxed()
     }
 
+    fn unreviewed_attachment_bytes(&self) -> Answer<'_, u64> {
+        const BYTES: &str =
+            "SELECT CAST(coalesce(sum(size), 0) AS BIGINT) FROM files WHERE subject IN (
+            SELECT case_id FROM case_answers CROSS JOIN cases ON cases.id = case_id
+            WHERE says = 'file-sent' AND state IN ('received', 'acknowledged'))";
+        async move { Ok(db::query_scalar::<i64>(BYTES).fetch_one(&self.readers).await?.unsigned_abs()) }.boxed()
+    }
+
     fn count_submissions<'a>(&'a self, program: Option<&'a str>) -> Answer<'a, u64> {
         async move {
             let which = if program.is_some() { "program = ?" } else { "TRUE" };

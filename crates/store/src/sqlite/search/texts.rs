@@ -9,7 +9,7 @@ use super::{BLOCK, Number, SearchTerms, by_block, id_in, ids_of, numbers_of, ske
 use crate::{
     db::{self, Connection},
     ledger::StoreError,
-    legal::search::{DueText, FileSketch, Term, TextTerms, Texts, UnreadTexts},
+    legal::search::{Attempts, DueText, FileSketch, Term, TextTerms, Texts, UnreadTexts},
     sql::append::upsert_rows,
     sqlite::pool,
 };
@@ -93,6 +93,10 @@ impl SearchTerms {
 }
 
 impl Texts for SearchTerms {
+    fn attempts(&self) -> Option<&dyn Attempts> {
+        Some(self)
+    }
+
     fn note_due(&self, submission: Uuid) -> BoxFuture<'_, Result<(), StoreError>> {
         async move { self.note_all_due(&[submission]).await }.boxed()
     }

@@ -10,7 +10,7 @@ use attestry_proof::format::Feature;
 use attestry_service::{
     identity::{
         invitee::{INVITEES_MAX, Invitee, RowProblem},
-        roster::{self, ROSTER_BYTES_MAX, RoleColumn, Roster, RosterError, Row},
+        roster::{ROSTER_BYTES_MAX, RoleColumn, Roster, RosterError, Row},
     },
     kernel::authorize::{Action, Thing},
     notifications::invitations::{Mode, Outcome},
@@ -211,14 +211,8 @@ async fn read(
 ) -> Result<Roster, Problem> {
     let sheet = typed.filled("sheet").map(str::to_owned);
     let reads_roles = may_read_roles && !typed.is("column", "ignored");
-    let (policies, turn) = (app.service.policies(), READING.acquire().await);
-    let read = tokio::task::spawn_blocking(move || {
-        let _turn = turn;
-        let rules = policies.reading_rules().map_err(|it| Problem::malformed(it.to_string()))?;
-        roster::read_with_roles(rules, &bytes, sheet.as_deref(), reads_roles)
-            .map_err(|error| refusal(&error))
-    });
-    read.await.unwrap_or_else(|_| Err(refusal(&RosterError::Unreadable)))
+    let _turn = READING.acquire().await;
+    app.service.read_roster(bytes, sheet, reads_roles).await?.map_err(|error| refusal(&error))
 }
 
 async fn preview_of<'a>(

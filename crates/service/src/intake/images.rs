@@ -1,4 +1,4 @@
-//! What scans and the search index read files with: threads, and OCR that they share.
+//! The text of images, which the scan and the index of a submission share.
 
 use std::{
     num::NonZeroUsize,
@@ -8,11 +8,9 @@ use std::{
 
 use attestry_scrub::ocr::{self, Ocr};
 use lru::LruCache;
-use rayon::{ThreadPool, ThreadPoolBuilder};
 use uuid::Uuid;
 
-use super::scan::malformed;
-use crate::{ServiceError, kernel::sync::Mutex};
+use crate::kernel::sync::Mutex;
 
 /// Submissions whose OCR results are kept for the scan and the index, which may read them more than once.
 const SHARED_SUBMISSIONS: NonZeroUsize = NonZeroUsize::new(512).unwrap();
@@ -21,46 +19,16 @@ const SHARED_FOR: Duration = Duration::from_secs(300);
 /// Lines that are remembered for each of them.
 const SHARED_LINES_MAX: usize = 1_000;
 
-/// How many submissions are scanned at once, and how many are indexed. One more than the cores, so that a long one
-/// leaves room for the others.
-pub(super) fn at_once() -> usize {
-    (std::thread::available_parallelism().map_or(1, usize::from) + 1).clamp(3, 8)
-}
-
-/// Clones share the idle threads and the text.
-#[derive(Clone)]
-pub(super) struct Workers {
-    idle: Arc<Mutex<Vec<ThreadPool>>>,
-    images: Arc<Mutex<LruCache<Uuid, Shared>>>,
+pub(super) struct ImageTexts {
+    images: Mutex<LruCache<Uuid, Shared>>,
 }
 
 /// An engine that remembers one submission's images, and since when.
 type Shared = (Arc<dyn Ocr>, Instant);
 
-impl Workers {
+impl ImageTexts {
     pub(super) fn new() -> Self {
-        let images = Arc::new(Mutex::new(LruCache::new(SHARED_SUBMISSIONS)));
-        Self { idle: Arc::new(Mutex::new(Vec::new())), images }
-    }
-
-    /// Runs `work` on a thread pool that it has to itself. In a shared pool, a long scan would keep every thread.
-    pub(super) async fn run<T: Send + 'static>(
-        &self,
-        work: impl FnOnce() -> T + Send + 'static,
-    ) -> Result<T, ServiceError> {
-        let idle = Arc::clone(&self.idle);
-        let run = move || {
-            let build = || ThreadPoolBuilder::new().thread_name(|_| "scan".to_owned()).build();
-            let pool = idle.lock().pop();
-            let pool = pool.map_or_else(build, Ok).map_err(|_| ServiceError::Busy)?;
-            let done = pool.install(work);
-            let mut idle = idle.lock();
-            if idle.len() < 2 * at_once() {
-                idle.push(pool);
-            }
-            Ok(done)
-        };
-        tokio::task::spawn_blocking(run).await.map_err(|error| malformed(&error))?
+        Self { images: Mutex::new(LruCache::new(SHARED_SUBMISSIONS)) }
     }
 
     /// The engine for one submission. Later callers get what earlier ones have read.
@@ -116,7 +84,7 @@ mod tests {
 
     #[test]
     fn an_image_is_read_once_for_scan_and_index_and_kept_until_it_expires_or_is_erased() {
-        let (workers, engine) = (Workers::new(), Arc::new(Counting::default()));
+        let (workers, engine) = (ImageTexts::new(), Arc::new(Counting::default()));
         let image = Gray { width: 1, height: 1, pixels: vec![0] };
         let reads_after = |submission: u128| {
             workers.ocr_for(Uuid::from_u128(submission), engine.clone()).lines(&image).unwrap();

@@ -1,0 +1,98 @@
+//! Another attempt at the files on which the reader failed.
+
+use std::collections::HashMap;
+
+use attestry_proof::hash::Hash;
+use attestry_scrub::report::READER_FAILED;
+use attestry_store::ledger::KeyRecord;
+use attestry_vault::VaultError;
+use attestry_worker::Failure;
+use uuid::Uuid;
+
+use super::{IntakeService, scan::REPORT_BYTES_MAX};
+use crate::{
+    ServiceError,
+    kernel::{authorize::Action, setback},
+};
+
+/// What a request to read again has found.
+pub struct Reread {
+    /// The files on which this node's reader had failed, each with the reason.
+    pub files: Vec<(Hash, String)>,
+    /// Whether anything is read again.
+    pub is_queued: bool,
+}
+
+impl IntakeService {
+    /// Forgets the reader's failures on a submission, and indexes and scans it again in the background.
+    pub(super) async fn reread(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+    ) -> Result<Reread, ServiceError> {
+        self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
+        let files = self.failed_files(submission).await?;
+        let must_scan = self.has_failed_scan(submission).await?;
+        let reread = Reread { is_queued: must_scan || !files.is_empty(), files };
+        if !reread.is_queued {
+            return Ok(reread);
+        }
+        // Each can keep a worker busy for minutes.
+        let turn = self.rereads.acquire().await.ok_or(ServiceError::Busy)?;
+        self.forget_reads(&[submission]).await?;
+        if let Some(texts) = self.texts() {
+            texts.note_due(submission).await?;
+        }
+        if let Some(this) = self.this.upgrade().filter(|_| must_scan) {
+            self.spawn(async move {
+                let _turn = turn;
+                let scan = async {
+                    let record = this.kernel.ledger.submission(submission).await?;
+                    let Some(record) = record.filter(|it| !it.withdrawn && !it.ordered) else {
+                        return Ok(());
+                    };
+                    this.scan(&record, true).await
+                };
+                if let Err(error) =
+                    this.kernel.unless_taken(&format!("scan:{submission}"), Box::pin(scan)).await
+                {
+                    setback::note(
+                        format_args!("the scan of submission {submission} failed"),
+                        &error,
+                    );
+                }
+            });
+        }
+        Ok(reread)
+    }
+
+    async fn failed_files(&self, submission: Uuid) -> Result<Vec<(Hash, String)>, ServiceError> {
+        let Some(attempts) = self.attempts() else { return Ok(Vec::new()) };
+        let (failures, mut files) =
+            (HashMap::<_, _>::from_iter(attempts.failures(submission).await?), Vec::new());
+        if failures.is_empty() {
+            return Ok(files);
+        }
+        for file in self.listed_files(submission).await? {
+            let code = failures.get(&self.attempt_term(submission, file.sha256).await?);
+            files.extend(code.map(|code| (file.sha256, Failure::from_code(code).to_string())));
+        }
+        Ok(files)
+    }
+
+    /// Whether the last report has a failure of the reader. Another node may have made it.
+    async fn has_failed_scan(&self, submission: Uuid) -> Result<bool, ServiceError> {
+        let about = self.kernel.statements_about(submission).await?;
+        let Some((scan, _)) = about.last_scan().filter(|(scan, _)| scan.not_read > 0) else {
+            return Ok(false);
+        };
+        let report = self.kernel.vault.open_file(submission, scan.report_sha256.0, None).await?;
+        if report.size > REPORT_BYTES_MAX {
+            return Ok(false);
+        }
+        // In canonical JSON, no text can contain these bytes.
+        let finding = format!(r#""rule":"{READER_FAILED}""#);
+        Ok(String::from_utf8_lossy(&report.into_bytes().await.map_err(VaultError::from)?)
+            .contains(&finding))
+    }
+}

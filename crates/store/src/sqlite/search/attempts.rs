@@ -1,0 +1,94 @@
+//! Attempts to read files.
+
+use futures_util::{FutureExt as _, future::BoxFuture};
+use uuid::Uuid;
+
+use super::SearchTerms;
+use crate::{
+    db,
+    ledger::StoreError,
+    legal::search::{Attempt, Attempts, Term},
+    sql::append::upsert_rows,
+};
+
+impl Attempts for SearchTerms {
+    fn begin(
+        &self,
+        (owner, file): (Uuid, Term),
+        run: i64,
+    ) -> BoxFuture<'_, Result<Attempt, StoreError>> {
+        const BEGIN: &str = "INSERT INTO attempts (owner, file, run) VALUES (?, ?, ?)
+            ON CONFLICT DO UPDATE SET runs = runs + (run <> excluded.run), run = excluded.run RETURNING runs, failure";
+        async move {
+            let query = db::query_as(BEGIN)
+                .bind(owner.as_bytes().as_slice())
+                .bind(file.as_slice())
+                .bind(run);
+            // All rows, so that the statement runs to its commit.
+            let (runs, failure): (i64, Option<String>) =
+                query.fetch_all(&self.writer).await?.pop().unwrap_or_default();
+            Ok(Attempt { runs: u32::try_from(runs).unwrap_or(u32::MAX), failure })
+        }
+        .boxed()
+    }
+
+    fn end(
+        &self,
+        (owner, file): (Uuid, Term),
+        failure: Option<&'static str>,
+    ) -> BoxFuture<'_, Result<(), StoreError>> {
+        async move {
+            let query = match failure {
+                Some(failure) => {
+                    db::query("UPDATE attempts SET failure = ? WHERE owner = ? AND file = ?")
+                        .bind(failure)
+                }
+                None => db::query(
+                    "DELETE FROM attempts WHERE owner = ? AND file = ? AND failure IS NULL",
+                ),
+            };
+            query
+                .bind(owner.as_bytes().as_slice())
+                .bind(file.as_slice())
+                .execute(&self.writer)
+                .await?;
+            Ok(())
+        }
+        .boxed()
+    }
+
+    fn abandon(&self, run: i64) -> BoxFuture<'_, Result<(), StoreError>> {
+        const ABANDON: &str = "DELETE FROM attempts WHERE run = ? AND failure IS NULL";
+        async move { Ok(db::query(ABANDON).bind(run).execute(&self.writer).await.map(drop)?) }
+            .boxed()
+    }
+
+    fn failures(&self, owner: Uuid) -> BoxFuture<'_, Result<Vec<(Term, String)>, StoreError>> {
+        const FAILURES: &str =
+            "SELECT file, failure FROM attempts WHERE owner = ? AND failure IS NOT NULL";
+        async move {
+            let rows: Vec<(Vec<u8>, String)> = db::query_as(FAILURES)
+                .bind(owner.as_bytes().as_slice())
+                .fetch_all(&self.readers)
+                .await?;
+            Ok(rows
+                .into_iter()
+                .filter_map(|(file, failure)| Some((file.try_into().ok()?, failure)))
+                .collect())
+        }
+        .boxed()
+    }
+
+    fn reset<'a>(&'a self, owners: &'a [Uuid]) -> BoxFuture<'a, Result<(), StoreError>> {
+        async move {
+            let (mut transaction, sql) =
+                (self.writer.begin().await?, ("DELETE FROM attempts WHERE owner IN (VALUES ", ")"));
+            upsert_rows(&mut transaction, sql, 1, owners, |query, id| {
+                query.bind(id.as_bytes().as_slice())
+            })
+            .await?;
+            Ok(transaction.commit().await?)
+        }
+        .boxed()
+    }
+}

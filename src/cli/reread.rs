@@ -1,0 +1,37 @@
+//! `attestry reread`: another attempt at the files on which the service's reader failed.
+
+use std::process::ExitCode;
+
+use attestry_terminal::plain;
+use uuid::Uuid;
+
+use super::{
+    block_on,
+    output::{Failure, Output},
+    pin::Caller,
+};
+
+#[derive(clap::Args)]
+pub struct Arguments {
+    /// Submission ID.
+    submission: Uuid,
+    #[command(flatten)]
+    caller: Caller,
+}
+
+pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    let id = arguments.submission;
+    let reread = block_on(async { arguments.caller.connect().await?.reread(id).await })?;
+    for file in &reread.files {
+        output.line(format_args!("  {}: {}", file.sha256, plain(&file.reason)));
+    }
+    if reread.is_queued {
+        output.good(format_args!(
+            "queued; if the result differs, a new scan appears in: attestry custody {id}"
+        ));
+    } else {
+        output.line("the reader failed on none of its files, so nothing is read again");
+    }
+    output.json(&reread);
+    Ok(ExitCode::SUCCESS)
+}
