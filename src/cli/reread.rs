@@ -13,22 +13,20 @@ use super::{
 
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Submission ID.
-    submission: Uuid,
+    /// ID of the submission. Legal officers can also name a draft, or a case with attachments.
+    id: Uuid,
     #[command(flatten)]
     caller: Caller,
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let id = arguments.submission;
+    let id = arguments.id;
     let reread = block_on(async { arguments.caller.connect().await?.reread(id).await })?;
     for file in &reread.files {
         output.line(format_args!("  {}: {}", file.sha256, plain(&file.reason)));
     }
     if reread.is_queued {
-        output.good(format_args!(
-            "queued; if the result differs, a new scan appears in: attestry custody {id}"
-        ));
+        output.good("queued to be read again; a submission gets a new scan if the result differs");
     } else {
         output.line("the reader failed on none of its files, so nothing is read again");
     }

@@ -7,7 +7,11 @@ use attestry_proof::{
 use serde_json::{Value, json};
 
 use crate::{
-    api::support::{Member, Server, Work, fsck, review},
+    api::{
+        sessions::sign_in,
+        support::{Member, Server, Work, fsck, review},
+        takedown::notice,
+    },
     support::{TIMEOUT, worker::TestWorker},
 };
 
@@ -23,6 +27,41 @@ async fn last_scan(server: &Server, work: &Work) -> Option<Scan> {
 async fn search(server: &Server, officer: &Member) -> Value {
     let searched = server.post("/api/v1/searches?purpose=legal").json(&json!({ "words": "lease" }));
     searched.by(officer).send().await.status(200).json()
+}
+
+async fn named(server: &Server, officer: &Member) -> Value {
+    let body = json!({ "search": { "words": "lease" } });
+    let searched = server.post("/api/v1/searches/content?purpose=legal").json(&body);
+    searched.by(officer).send().await.status(200).json()["reader_failures"].take()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_attachment_is_named_and_can_be_read_again() {
+    let program = TestWorker::new("abort");
+    let server = Server::with_workers(program.settings(TIMEOUT)).await;
+    let officer = server.person_in("operations", &["legal"], "lea@example.org").await;
+    let other = server.person_in("main", &["contractor"], "ada@example.org").await;
+    let sent = server.post("/api/v1/notices").json(&notice(&server, "dsa-notice")).send().await;
+    let sent = sent.status(201).json();
+    server.service.catch_up().await.unwrap();
+    let (case, link) = (sent["case"].as_str().unwrap(), sent["link"].as_str().unwrap());
+    let path = link.strip_prefix(&server.url).unwrap();
+    server.post(format!("{path}/files?name=letter.txt")).body(MEMO).send().await.status(201);
+    let failed = async || Some(named(&server, &officer).await).filter(Value::is_array);
+    let failed = server.until("the failure", failed).await;
+    assert_eq!((&failed[0]["kind"], &failed[0]["id"]), (&json!("attachment"), &json!(case)));
+    assert!(failed[0]["path"].as_str().unwrap().ends_with("letter.txt"), "{failed}");
+
+    program.turn("real");
+    let reread = || server.post(format!("/api/v1/rereads/{case}")).json(&json!({}));
+    reread().by(&other).send().await.status(404);
+    assert_eq!(reread().by(&officer).send().await.status(200).json()["queued"], true);
+    let body = json!({ "search": { "words": "lease" } });
+    let found = async || {
+        let searched = server.post("/api/v1/searches/content?purpose=legal").json(&body);
+        Some(searched.by(&officer).send().await.json()).filter(|it| it["other"]["total"] == 1)
+    };
+    assert_eq!(server.until("the index", found).await["reader_failures"], Value::Null);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -65,10 +104,25 @@ async fn it_is_not_read_blocks_clearance_shows_in_searches_and_can_be_read_again
         (json!([]), starts)
     );
 
+    let failures = named(&server, &officer).await;
+    let memo = json!({ "kind": "submission", "id": work.id, "path": "memo.txt", "reason": "the reader crashed" });
+    assert_eq!((&failures[0], failures.as_array().unwrap().len()), (&memo, 2));
+    let by_excerpt = json!({ "excerpt": "the cold store is renewed" });
+    let searched = server.post("/api/v1/searches?purpose=legal").json(&by_excerpt);
+    assert_eq!(searched.by(&officer).send().await.status(200).json()["unread"], 1);
+    let stranger = server.person_in("operations", &["admin"], "sam@example.org").await;
+    let refused = server.post(format!("/api/v1/rereads/{}", work.id)).json(&json!({}));
+    refused.by(&stranger).send().await.status(404);
+    let browser = sign_in(&server, &owner).await;
+    let page = browser.get(&server, format!("/submissions/{}", work.id)).send().await.status(200);
+    assert!(
+        String::from_utf8_lossy(&page.body).contains("<bdi>memo.txt</bdi>: Reading it failed.")
+    );
+
     program.turn("real");
     let reread = async || {
         server
-            .post(format!("/api/v1/submissions/{}/reread", work.id))
+            .post(format!("/api/v1/rereads/{}", work.id))
             .json(&json!({}))
             .by(&reviewer)
             .send()

@@ -16,7 +16,8 @@ pub fn workers_of(scene: &Scene) -> Vec<String> {
     let has = |folder: &str, file: &str, text: &str| {
         fs::read_to_string(format!("{folder}/{file}")).is_ok_and(|it| it.contains(text))
     };
-    let folders = fs::read_dir("/proc").unwrap().flatten().map(|it| it.path().display().to_string());
+    let folders =
+        fs::read_dir("/proc").unwrap().flatten().map(|it| it.path().display().to_string());
     folders
         .filter(|it| has(it, "status", &parent) && has(it, "cmdline", "read-documents"))
         .collect()

@@ -32,3 +32,24 @@ fn explanations_need_no_type_parameters() {
     let question = request.question().unwrap();
     assert_eq!(question.who, None);
 }
+
+#[test]
+fn the_scanners_vocabulary_keeps_its_paths() {
+    use attestry_scrub::{
+        finding::{ByteRange, Category, Channel, Finding, Location, Severity},
+        input::Source,
+        kind::Kind,
+        limits::Limits,
+        ocr::{self, Gray, Line, LineWithWords, Ocr, OcrError},
+        recognize::{Label, Name, Recognizer, RecognizerError},
+        report::{Encoding, Reason},
+    };
+    type Engine = std::sync::Arc<dyn Ocr>;
+    let _: (fn(Engine) -> Engine, fn(Engine, usize) -> Engine) = (ocr::cached, ocr::cached_within);
+    let _: Option<(ByteRange, Category, Channel, Finding, Location, Severity, Limits)> = None;
+    let _: Option<(Gray, Line, LineWithWords, OcrError, Label, Name, RecognizerError)> = None;
+    let _: Option<(&dyn Recognizer, &dyn Source, attestry_scrub::Finding)> = None;
+    assert_eq!(Kind::of(b"%PDF-1.7\n"), attestry_scrub::Kind::Pdf);
+    assert!(Reason::Broken.hides_something() && Encoding::Utf8.name() == "utf8");
+    let _ = attestry_scrub::tracked;
+}

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from . import packages, released, semver, tools
+from . import fuzz_seeds, fuzzing, packages, released, semver, tools
 from .checks import Checks, skipping
 from .paths import CORES, NAMES_MANIFEST, PROGRAM, TARGET
 from .steps import Context, Step, command
@@ -46,6 +46,11 @@ def _sweeps(checks: Checks) -> list[Step]:
         checks.tests("long fuzzing of the program", "suite", ["fuzz::"], _sweep_sizes()),
         checks.tests("long damage sweeps", "suite", ["faults::detection::"], _sweep_sizes()),
     ]
+
+
+def _fuzzing(checks: Checks) -> list[Step]:
+    built = Step("building the fuzzer", fuzzing.build, checks.setup, slots=CORES)
+    return [built, *(Step(f"fuzzing {it}", partial(fuzzing.check, target=it), [built]) for it in fuzz_seeds.TARGETS)]
 
 
 def _journeys(checks: Checks) -> list[Step]:
@@ -154,6 +159,7 @@ def _soak(checks: Checks) -> list[Step]:
 
 GROUPS = {
     "sweeps": Group("longer fuzzing, property tests and damage sweeps", _sweeps),
+    "fuzzing": Group("ten minutes of coverage-guided fuzzing for each of 16 parsers", _fuzzing),
     "journeys": Group("long journeys and 40 more seeds of the model test", _journeys),
     "faults": Group("500 fault schedules", _faults),
     "postgres": Group("all API tests on PostgreSQL, and more of them on a node", _postgres),

@@ -603,7 +603,7 @@ impl Client {
         self.send_json(Method::POST, &path, &ClearRequest { purposes }).await
     }
 
-    /// Has the service read again the files of a submission on which its reader failed.
+    /// Has the service read again the files of a submission, a draft or a case on which its reader failed.
     ///
     /// # Errors
     /// A [`Failure`] if this key may not read them.
@@ -612,12 +612,7 @@ impl Client {
         &self,
         id: Uuid,
     ) -> Result<attestry_api::intake::submissions::RereadInfo, Failure> {
-        self.send_json(
-            Method::POST,
-            &format!("/api/v1/submissions/{id}/reread"),
-            &serde_json::json!({}),
-        )
-        .await
+        self.send_json(Method::POST, &format!("/api/v1/rereads/{id}"), &serde_json::json!({})).await
     }
 }
 

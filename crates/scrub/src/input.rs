@@ -1,16 +1,9 @@
 //! What is handed to a scan: files by name, and which of them have to be read together.
 
-use std::{
-    borrow::Cow,
-    collections::BTreeMap,
-    fmt,
-    io::{self, Read, Seek},
-};
+use std::{borrow::Cow, collections::BTreeMap, fmt, io};
 
-/// Bytes that can be read from any place.
-pub trait Source: Read + Seek {}
-
-impl<T: Read + Seek> Source for T {}
+pub(crate) use attestry_readers::read::git::repository_of;
+pub use attestry_readers::scan::Source;
 
 /// Opens a file when its turn comes, so that a long list of files does not hold each of them open.
 pub type Opener<'c> = Box<dyn FnOnce() -> io::Result<Box<dyn Source + 'c>> + Send + 'c>;
@@ -146,46 +139,6 @@ fn base_of(root: &str) -> &str {
 fn is_below(path: &str, folder: &str) -> bool {
     let rest = path.strip_prefix(folder);
     folder.is_empty() || rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-}
-
-/// The folder of the repository that a path belongs to: `a/.git` for `a/.git/HEAD`, `b.git` for the
-/// bare `b.git/HEAD`. The path inside it is what follows, without the slash.
-pub(crate) fn repository_of(path: &str) -> Option<&str> {
-    let mut start = 0;
-    for part in path.split('/') {
-        let end = start + part.len();
-        let inner = path.get(end + 1..)?;
-        let is_bare = part.len() > 4 && part.ends_with(".git") && is_inside(inner);
-        if part == ".git" || is_bare {
-            return path.get(..end);
-        }
-        start = end + 1;
-    }
-    None
-}
-
-/// Whether a path below a folder is one that a bare repository has.
-fn is_inside(path: &str) -> bool {
-    let first = path.split('/').next().unwrap_or(path);
-    matches!(
-        first,
-        "HEAD"
-            | "ORIG_HEAD"
-            | "FETCH_HEAD"
-            | "config"
-            | "description"
-            | "hooks"
-            | "info"
-            | "index"
-            | "logs"
-            | "objects"
-            | "packed-refs"
-            | "refs"
-            | "shallow"
-            | "lfs"
-            | "modules"
-            | "worktrees"
-    )
 }
 
 #[cfg(test)]

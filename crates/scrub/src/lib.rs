@@ -33,29 +33,21 @@
 pub mod anonymize;
 #[doc(hidden)]
 pub mod browser;
-pub mod finding;
 pub mod fix;
 pub mod input;
-pub mod kind;
-pub mod limits;
-pub mod ocr;
-pub mod recognize;
 pub mod report;
 pub mod rules;
 #[doc(hidden)]
 pub mod task;
 
-mod block;
 mod detect;
 mod english;
 mod fold;
 mod gather;
 mod listed;
 mod lookalike;
-mod mapped;
 mod page;
-mod picture;
-mod read;
+mod plain;
 mod repeats;
 mod scan;
 mod search;
@@ -63,12 +55,13 @@ mod sheets;
 mod show;
 mod skim;
 mod stream;
-mod text;
 mod transcript;
 mod view;
-mod window;
+
+use attestry_readers::{block, mapped, picture, read, text, window};
 
 pub use anonymize::Plan;
+pub use attestry_readers::{finding, kind, limits, ocr, recognize};
 pub use detect::deny_list::{DenyList, DenyListError};
 pub use finding::{Category, Channel, Finding, Location, Severity};
 pub use fix::{Copied, Copier, Effect, Fixed, FixedFiles, Hidden, Note, Removed, fix, fix_files};

@@ -1,34 +1,32 @@
 //! One scan: walks through a file and what is inside it, and gathers what the readers say.
 
+mod sink;
+
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+pub(crate) use attestry_readers::scan::{Sink, Site};
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use sha2::{Digest as _, Sha256};
 
-use crate::anonymize::{Evidence, Probe, Vocabulary, stand_in};
-use crate::block::{Block, Place};
+use crate::anonymize::{Evidence, Probe};
 use crate::detect::deny_list::DenyList;
-use crate::finding::{Binding, ByteRange, Category, Channel, Finding, Location, Severity, mask};
+use crate::finding::{Binding, Category, Channel, Finding, Location, Severity, mask};
 use crate::gather::Gathering;
 use crate::input::{Content, File, Unit, units};
 use crate::kind::Kind;
 use crate::limits::{Budget, Limits};
 use crate::ocr::Ocr;
-use crate::read;
 use crate::read::git::{self, WorkTree};
-use crate::read::office::words::{PART_NAME, is_part_name, is_vocabulary};
 use crate::recognize::{RULE_PREFIX, Recognizer};
 use crate::repeats::{self, Values};
-use crate::report::{Encoding, Input, NotRead, Partial, READER_FAILED, Read, Reason, Report};
-use crate::rules::{Notice, RuleSet, Trigger, Wording};
-use crate::search::{Hit, What};
+use crate::report::{Input, NotRead, Partial, READER_FAILED, Read, Reason, Report};
+use crate::rules::{Notice, RuleSet, Wording};
 use crate::stream::Opened;
 use crate::transcript::Transcript;
 use crate::view::Sources;
-use crate::window::in_parallel;
 
 /// Scans files with given rules, deny-list and limits.
 #[derive(Clone, Debug)]
@@ -224,28 +222,6 @@ impl Scanner {
     }
 }
 
-/// Where the file under the reader stands among the containers.
-#[derive(Clone, Debug)]
-pub(crate) struct Site {
-    pub(crate) path: Vec<String>,
-    pub(crate) depth: u32,
-}
-
-impl Site {
-    pub(crate) fn outermost(name: &str) -> Self {
-        Self { path: vec![name.to_owned()], depth: 1 }
-    }
-
-    pub(crate) fn inner(&self, name: &str) -> Self {
-        let path = self.path.iter().cloned().chain([name.to_owned()]).collect();
-        Self { path, depth: self.depth + 1 }
-    }
-
-    pub(crate) fn name(&self) -> &str {
-        self.path.last().map_or("", String::as_str)
-    }
-}
-
 /// What a finding says of its kind.
 struct Said<'r> {
     category: Category,
@@ -282,7 +258,7 @@ const fn past_limits(site: &Site, kind: Kind) -> Option<(&'static str, &'static 
 
 /// What a scan has gathered so far.
 pub(crate) struct Scan<'s> {
-    scanner: &'s Scanner,
+    pub(crate) scanner: &'s Scanner,
     pub(crate) budget: Budget,
     /// The commit whose files are being read.
     pub(crate) commit: Option<String>,
@@ -385,157 +361,12 @@ impl<'s> Scan<'s> {
         (Partial { inputs, read, not_read: missing, findings }, values)
     }
 
-    /// Notes a link: where it points to is searched, and not followed.
-    pub(crate) fn link(&mut self, site: &Site, target: &str) {
-        let mut block = Block::whole();
-        block.field(Place::of(Channel::Metadata), "link", target);
-        self.block(site, &block);
-        self.refuse(site, None, Kind::Empty, Reason::Link);
-    }
-
-    /// Reads one file, whatever it is.
-    pub(crate) fn file(&mut self, site: &Site, bytes: &[u8]) {
-        if self.scanner.is_stopped() {
-            return;
-        }
-        let kind = Kind::of(bytes);
-        if site.depth > self.budget.limits().depth_max {
-            self.refuse(site, None, kind, Reason::TooDeep);
-            return;
-        }
-        let may_draw =
-            crate::anonymize::pictures::may_be_in(kind) || matches!(kind, Kind::Docx | Kind::Pptx);
-        if let Some(evidence) = self.scanner.evidence.as_ref().filter(|_| may_draw) {
-            evidence.may_have_pictures(&site.path[0]);
-        }
-        self.file_name(site);
-        if !self.view_file(site, kind, bytes) {
-            read::file(self, site, kind, bytes);
-        }
-    }
-
-    /// Says that a file of a length was read, and whether its name promises something else.
-    pub(crate) fn was_read(
-        &mut self,
-        site: &Site,
-        kind: Kind,
-        bytes: &[u8],
-        encoding: Option<Encoding>,
-    ) {
-        self.was_read_to(site, kind, bytes.len() as u64, encoding);
-    }
-
-    /// The same for a file of which only the length is at hand.
-    pub(crate) fn was_read_to(
-        &mut self,
-        site: &Site,
-        kind: Kind,
-        bytes: u64,
-        encoding: Option<Encoding>,
-    ) {
-        self.check_name(site, kind);
-        self.read.push(Read { path: site.path.clone(), kind, bytes, encoding, count: 1 });
-    }
-
-    /// The engine that reads text in pictures.
-    pub(crate) fn ocr(&self) -> Option<&'s dyn Ocr> {
-        self.scanner.ocr.as_deref().filter(|_| !self.scanner.is_stopped())
-    }
-
-    /// Says that a file, or a part of it, was not read.
-    pub(crate) fn refuse(&mut self, site: &Site, part: Option<&str>, kind: Kind, reason: Reason) {
-        // What could not be looked into may well be what its name promises.
-        let is_told = !(kind == Kind::Unknown && reason != Reason::UnknownKind);
-        if part.is_none() && is_told {
-            self.check_name(site, kind);
-        }
-        self.not_read(site, part, kind, reason);
-    }
-
-    pub(crate) fn not_read(&mut self, site: &Site, part: Option<&str>, kind: Kind, reason: Reason) {
-        let notice = match reason {
-            Reason::Encrypted => Some(Notice::Encrypted),
-            Reason::Broken => Some(Notice::Broken),
-            Reason::TooDeep
-            | Reason::TooLarge
-            | Reason::Ratio
-            | Reason::TooManyEntries
-            | Reason::TotalTooLarge => Some(Notice::Bomb),
-            _ => None,
-        };
-        if let Some(notice) = notice {
-            let mut location = self.at(site, notice);
-            location.part = part.map(str::to_owned);
-            let mut said = Said::from(self.scanner.rules.wording(notice));
-            if notice == Notice::Bomb
-                && let Some(wording) = past_limits(site, kind)
-            {
-                (said.why, said.what) = wording;
-            }
-            self.found(notice.id(), said, location, "", 1);
-        }
-        let part = part.map(str::to_owned);
-        self.missing.push(NotRead::new(site.path.clone(), part, kind, reason));
-    }
-
     fn check_name(&mut self, site: &Site, kind: Kind) {
         let promised = Kind::promised_by(site.name());
         if promised.is_some_and(|promised| !kind.may_be_called(promised)) {
             let location = self.at(site, Notice::TypeMismatch);
             self.notice(Notice::TypeMismatch, location, "", 1);
         }
-    }
-
-    /// The names of files tell things too.
-    pub(crate) fn file_name(&mut self, site: &Site) {
-        let mut block = Block::whole();
-        let field = if site.depth > 1 && is_part_name(site.name()) { PART_NAME } else { "name" };
-        block.field(Place::of(Channel::FileName), field, site.name());
-        self.block(site, &block);
-    }
-
-    /// The location of a file as a whole.
-    pub(crate) fn at(&self, site: &Site, notice: Notice) -> Location {
-        Location { path: site.path.clone(), channel: notice.channel(), ..Location::default() }
-    }
-
-    /// Notes something that a reader found by structure.
-    pub(crate) fn notice(&mut self, notice: Notice, location: Location, shown: &str, count: u64) {
-        let wording = self.scanner.rules.wording(notice);
-        self.found(notice.id(), wording.into(), location, shown, count);
-    }
-
-    /// How often something was noted so far.
-    pub(crate) fn noted(&self, notice: Notice) -> usize {
-        self.findings.iter().filter(|finding| finding.rule == notice.id()).count()
-    }
-
-    /// Notes something about a part as a whole.
-    pub(crate) fn notice_part(
-        &mut self,
-        site: &Site,
-        part: &str,
-        notice: Notice,
-        shown: &str,
-        count: u64,
-    ) {
-        let mut location = self.at(site, notice);
-        location.part = Some(part.to_owned());
-        self.notice(notice, location, shown, count);
-    }
-
-    /// Notes something about a place of a part.
-    pub(crate) fn notice_in(
-        &mut self,
-        site: &Site,
-        block: &Block,
-        place: Place,
-        notice: Notice,
-        shown: &str,
-    ) {
-        let place = Place { channel: notice.channel(), ..place };
-        let location = block.locate(&site.path, place);
-        self.notice(notice, location, shown, 1);
     }
 
     fn found(
@@ -585,231 +416,11 @@ impl<'s> Scan<'s> {
         }
     }
 
-    /// Does `work` for each item on all threads, each with a scan of its own, and `meanwhile`
-    /// something on this one; then takes in what they gathered in the order of the items. The work
-    /// may not count into the bounds, since which of them comes first is not known.
-    pub(crate) fn side_by_side<T: Sync>(
-        &mut self,
-        items: &[T],
-        work: impl Fn(&mut Self, &T) + Sync,
-        meanwhile: impl FnOnce(&mut Self),
-    ) {
-        let (scanner, held) = (self.scanner, self.held);
-        let (budget, commit) = (self.budget.clone(), self.commit.clone());
-        let shown = self.shown.as_ref().map(Gathering::beside);
-        let sources = self.sources.as_ref().map(Sources::fork);
-        let one = |item: &T| {
-            let sources = sources.as_ref().map(Sources::fork);
-            let (budget, commit, shown) = (budget.clone(), commit.clone(), shown.clone());
-            let mut scan = Self { held, budget, commit, shown, sources, ..Self::new(scanner) };
-            work(&mut scan, item);
-            scan
-        };
-        for scan in in_parallel(items, one, || meanwhile(self)) {
-            let Scan { read, missing, findings, named, values, shown, sources, .. } = scan;
-            if let (Some(all), Some(more)) = (&mut self.sources, sources) {
-                all.append(more);
-            }
-            let room = self.budget.limits().findings_max.saturating_sub(self.named.len());
-            self.named.extend(named.into_iter().take(room));
-            if self.room() > 0 {
-                self.values.extend(values);
-            }
-            if let (Some(all), Some(more)) = (&mut self.shown, shown) {
-                all.append(more);
-            }
-            self.read.extend(read);
-            self.missing.extend(missing);
-            for finding in findings {
-                if self.room() == 0 {
-                    self.no_room(finding.location.path);
-                } else {
-                    self.findings.push(finding);
-                }
-            }
-        }
-    }
-
-    pub(crate) fn is_planning(&self) -> bool {
-        self.scanner.evidence.is_some()
-            || self.scanner.probe.as_ref().is_some_and(|it| it.is_counting())
-    }
-
-    /// Searches the text of a part.
-    pub(crate) fn block(&mut self, site: &Site, block: &Block) {
-        if let Some(sources) = &mut self.sources {
-            return sources.add_block(site, block);
-        }
-        if block.is_empty() {
-            return;
-        }
-        let rejoined = self.is_planning().then(|| block.rejoined()).flatten();
-        let block = rejoined.as_ref().unwrap_or(block);
-        let mut hits = self.scanner.hits(block.text());
-        if self.scanner.probe.is_none() {
-            crate::detect::columns::add_to(self.scanner, block, &mut hits);
-        }
-        self.block_hits(site, block, &hits);
-    }
-
-    /// Notes what was found in the text of a part.
-    pub(crate) fn block_hits(&mut self, site: &Site, block: &Block, hits: &[Hit]) {
-        if let Some(sources) = &mut self.sources {
-            return sources.add_block(site, block);
-        }
-        if let Some(shown) = self.shown.as_mut().filter(|it| site.depth == 1 || it.is_transcript())
-        {
-            shown.add(block);
-        }
-        let has_prose = self.scanner.recognizer.is_some()
-            && block.each().any(|(place, _)| crate::gather::is_read(place.channel));
-        let names =
-            has_prose.then(|| crate::detect::model::names(self.scanner, block.text(), hits));
-        self.scanner.observe_block(block, hits, names.as_deref().unwrap_or_default());
-        for Hit { start, end, what } in hits.iter().chain(names.iter().flatten()) {
-            if *what != What::DenyList && block.is_function_name(*start..*end) {
-                continue;
-            }
-            let location = block.locate_range(&site.path, *start, *end);
-            self.hit(*what, location, &block.text()[*start..*end]);
-        }
-    }
-
-    /// Searches runs of characters in a file that is no text.
-    pub(crate) fn runs(&mut self, site: &Site, runs: &crate::read::runs::Runs, channel: Channel) {
-        self.search(&runs.text, |start, end| Location {
-            path: site.path.clone(),
-            channel,
-            bytes: runs.bytes(start, end),
-            ..Location::default()
-        });
-    }
-
-    /// Searches a text that is a whole file.
-    pub(crate) fn plain(&mut self, site: &Site, text: &str, encoding: Encoding, channel: Channel) {
-        if self.is_viewing() {
-            let mut block = Block::whole();
-            block.push(Place::of(channel), text);
-            return self.block(site, &block);
-        }
-        self.transcribe(text);
-        self.transcribe("\n");
-        if self.scanner.evidence.is_some() && channel == Channel::CommitMessage {
-            self.scanner.observe("", text, &self.scanner.hits(text));
-        }
-        // Matches come in order, so lines and offsets are counted from the last one.
-        let (mut seen, mut line, mut offset) = (0, 1, 0);
-        self.search(text, |start, end| {
-            if start < seen {
-                (seen, line, offset) = (0, 1, 0);
-            }
-            let between = &text[seen..start];
-            line += between.bytes().filter(|byte| *byte == b'\n').count() as u64;
-            offset += crate::text::file_offset(between, encoding);
-            seen = start;
-            let length = crate::text::file_offset(&text[start..end], encoding);
-            Location {
-                path: site.path.clone(),
-                channel,
-                line: Some(line),
-                bytes: Some(ByteRange { start: offset, end: offset + length }),
-                ..Location::default()
-            }
-        });
-    }
-
     fn search(&mut self, text: &str, mut locate: impl FnMut(usize, usize) -> Location) {
         for hit in self.scanner.hits(text) {
             let location = locate(hit.start, hit.end);
             self.hit(hit.what, location, &text[hit.start..hit.end]);
         }
-    }
-
-    /// Notes what a search found.
-    pub(crate) fn hit(&mut self, what: What, location: Location, value: &str) {
-        let rules = &self.scanner().rules;
-        // Parts of styles, themes and fonts have words with capitals, and no people.
-        let is_profile = location.part.as_deref().is_some_and(|part| part.contains("ICC"));
-        let is_technical = location.channel == Channel::OtherPart || is_profile;
-        let (category, severity) = (Category::PersonalData, Severity::Low);
-        match what {
-            What::Rule(at) => {
-                let rule = &rules.rules[at];
-                if is_technical && matches!(rule.trigger, Trigger::Entity(_)) {
-                    return;
-                }
-                if stand_in::covers(
-                    Vocabulary(rules.detector.lexicon()),
-                    rule,
-                    value,
-                    0..value.len(),
-                ) {
-                    return self.hit(What::StandIn, location, value);
-                }
-                let said = Said {
-                    category: rule.category,
-                    severity: rule.severity,
-                    why: &rule.why,
-                    what: &rule.what,
-                };
-                self.found(&rule.id, said, location, value, 1);
-            }
-            What::DenyList | What::Planned(_) if is_vocabulary(value, &location) => {}
-            What::DenyList => {
-                let said = rules.wording(Notice::DenyList).into();
-                self.found(Notice::DenyList.id(), said, location, value, 1);
-            }
-            What::Model(_) if is_technical => {}
-            What::Model(label) => {
-                let (rule, severity, why) = label.wording();
-                let what = "Replace it if it identifies a person, a client or an employer.";
-                self.found(rule, Said { category, severity, why, what }, location, value, 1);
-            }
-            What::StandIn => {
-                let (why, what) = ("Stand-in", "No action is needed if anonymizing put it there.");
-                let said = Said { category, severity, why, what };
-                self.found(stand_in::RULE, said, location, value, 1);
-            }
-            What::Planned(row) => {
-                let probe = self.scanner.probe.as_ref();
-                if !(is_technical
-                    && probe.is_some_and(|it| it.is_coincidence(row, value, &location)))
-                {
-                    let said = Said { category, severity, why: "", what: "" };
-                    self.found(Probe::RULE, said, location, &row.to_string(), 1);
-                }
-            }
-        }
-    }
-
-    /// How much was found so far, to tell it from what is found later.
-    pub(crate) const fn mark(&self) -> usize {
-        self.findings.len()
-    }
-
-    /// What was found since a mark.
-    pub(crate) fn since(&self, mark: usize) -> &[Finding] {
-        self.findings.get(mark..).unwrap_or_default()
-    }
-
-    /// The id of what a search found.
-    pub(crate) fn rule_of(&self, what: What) -> &'s str {
-        match what {
-            What::Rule(at) => &self.scanner.rules.rules[at].id,
-            What::DenyList => Notice::DenyList.id(),
-            What::Model(label) => label.wording().0,
-            What::Planned(_) => Probe::RULE,
-            What::StandIn => stand_in::RULE,
-        }
-    }
-
-    /// Findings that the report still has room for.
-    pub(crate) fn room(&self) -> usize {
-        self.budget.limits().findings_max.saturating_sub(self.findings.len())
-    }
-
-    pub(crate) const fn scanner(&self) -> &'s Scanner {
-        self.scanner
     }
 }
 

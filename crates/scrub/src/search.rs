@@ -3,39 +3,17 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
+pub(crate) use attestry_readers::search::{Hit, What};
+
 use crate::anonymize::{Vocabulary, stand_in};
 use crate::detect::pattern::Match;
 use crate::lookalike;
 use crate::read::escapes;
-use crate::recognize::Label;
 use crate::scan::Scanner;
 use crate::window::{self, Window, in_parallel, windows};
 
 /// Findings before another that may hold it.
 const NEAR: usize = 8;
-
-/// What a search found.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum What {
-    /// A match of the rule at this position.
-    Rule(usize),
-    /// A term of the deny-list.
-    DenyList,
-    /// A name that the model found.
-    Model(Label),
-    /// A value of the plan, by its row.
-    Planned(usize),
-    /// A match of a rule that is part of a stand-in.
-    StandIn,
-}
-
-/// Something found, with its bytes in the text.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Hit {
-    pub(crate) start: usize,
-    pub(crate) end: usize,
-    pub(crate) what: What,
-}
 
 impl Scanner {
     /// Everything in a text, in order of place.
@@ -145,6 +123,20 @@ impl Scanner {
         }
         hits.extend(self.listed_in(text));
         hits
+    }
+}
+
+impl attestry_readers::search::Search for Scanner {
+    fn hits(&self, text: &str) -> Vec<Hit> {
+        self.hits(text)
+    }
+
+    fn hits_in(&self, text: &str, core: Range<usize>) -> Vec<Hit> {
+        self.hits_in(text, core)
+    }
+
+    fn observe(&self, text: &str, hits: &[Hit], is_unescaped: bool) {
+        self.observe(if is_unescaped { crate::anonymize::code::ESCAPED } else { "" }, text, hits);
     }
 }
 

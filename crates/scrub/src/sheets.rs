@@ -6,8 +6,8 @@ use crate::block::Block;
 use crate::finding::Channel;
 use crate::gather::Gathering;
 use crate::kind::Kind;
-use crate::read::table::records;
-use crate::scan::{Scan, Scanner, Site};
+use crate::plain::table::records;
+use crate::scan::{Scan, Scanner, Sink as _, Site};
 use crate::text::decode;
 
 /// What a cell is counted as, besides its text.

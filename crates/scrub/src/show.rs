@@ -9,7 +9,7 @@ use crate::gather::{Gathering, Passage, Shown};
 use crate::kind::Kind;
 use crate::picture::pixels;
 use crate::read::{contents, is_plain};
-use crate::scan::{Scan, Scanner, Site};
+use crate::scan::{Scan, Scanner, Sink as _, Site};
 use crate::text::decode;
 
 impl Scanner {

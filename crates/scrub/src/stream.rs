@@ -10,7 +10,7 @@ use crate::kind::Kind;
 use crate::limits::Metered;
 use crate::read;
 use crate::report::Reason;
-use crate::scan::{Scan, Site};
+use crate::scan::{Scan, Sink as _, Site};
 
 /// Bytes read at a time.
 const PIECE_BYTES: usize = 1 << 20;
@@ -66,7 +66,7 @@ impl Scan<'_> {
     ///
     /// # Errors
     /// If there are too many entries; the container is left then.
-    pub(crate) fn entry(
+    pub(crate) fn read_entry(
         &mut self,
         site: &Site,
         source: &mut dyn Read,

@@ -3,7 +3,7 @@
 use crate::block::Block;
 use crate::finding::Channel;
 use crate::gather::{Gathering, is_read};
-use crate::scan::{Scan, Scanner, Site};
+use crate::scan::{Scan, Scanner, Sink as _, Site};
 
 /// The text of a file and of the files in it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -70,12 +70,5 @@ impl Scan<'_> {
 
     pub(crate) fn is_transcribing(&self) -> bool {
         self.shown.as_ref().is_some_and(Gathering::is_transcript)
-    }
-
-    /// Adds text that is in no block to the transcript, if one is made.
-    pub(crate) fn transcribe(&mut self, text: &str) {
-        if let Some(shown) = &mut self.shown {
-            shown.transcribe(text);
-        }
     }
 }

@@ -175,6 +175,7 @@ fn pages() -> Router<AppState> {
             "/submissions/{id}/cases/{case}",
             get(legal::office::counter::form).post(legal::office::counter::draft),
         )
+        .route("/submissions/{id}/reread", post(intake::submission::reread))
         .route("/submissions/{id}/statements", get(intake::submission::statements))
         .route(
             "/submissions/{id}/withdraw",

@@ -485,6 +485,7 @@ mod tests {
                 "task-gap",
                 "no-prompt no-attachment missing-file has-deliverable rubric-visible rubric-in-prompt",
             ),
+            ("reader", "crashed out-of-memory out-of-time answer-too-large invalid-answer"),
             ("view-from", "reviewer second-pass"),
         ] {
             add(group, words.split(' ').collect());

@@ -289,6 +289,7 @@ async fn found(
              legal hold misses any match in those files; attestry search lists them"
         ));
     }
+    super::search::show_failures(&all.reader_failures, output);
     if words.contains('"') {
         output.caution("quoted words match anywhere in a submission, not only as a phrase");
     }

@@ -6,7 +6,8 @@ use std::{
 };
 
 use attestry_api::legal::searches::{
-    ContentSearchAnswer, ContentSearchRequest, FoundInfo, FoundItemInfo, SearchRequest,
+    ContentSearchAnswer, ContentSearchRequest, FoundInfo, FoundItemInfo, ReaderFailureInfo,
+    SearchRequest,
 };
 use attestry_client::Client;
 use attestry_proof::hash::Hash;
@@ -116,6 +117,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         "snippets": all.snippets,
         "other": all.other,
         "unread": all.unread,
+        "reader_failures": all.reader_failures,
         "unread_total": all.search.unread,
         "unsearched": all.search.unsearched,
         "exact_only": is_exact_only,
@@ -146,8 +148,18 @@ pub(super) async fn all_pages(
         all.search.next = page.search.next;
         all.snippets.extend(page.snippets);
         all.unread.extend(page.unread);
+        all.reader_failures.extend(page.reader_failures);
     }
     Ok(all)
+}
+
+pub(super) fn show_failures(failures: &[ReaderFailureInfo], output: &Output) {
+    if !failures.is_empty() {
+        output.line("files that were not read (to try again: attestry reread ID):");
+    }
+    for ReaderFailureInfo { kind, id, path, reason } in failures {
+        output.line(printable(&format!("  {id}  {kind}  {path}: {reason}")));
+    }
 }
 
 fn show(all: &ContentSearchAnswer, output: &Output) {
@@ -181,6 +193,7 @@ fn show(all: &ContentSearchAnswer, output: &Output) {
     for unread in &all.unread {
         output.line(format_args!("  {}  files: {}", unread.submission, unread.files));
     }
+    show_failures(&all.reader_failures, output);
     if all.search.unsearched > 0 {
         let count = all.search.unsearched;
         output.line(format_args!("entries that are not indexed yet: {count}"));

@@ -106,10 +106,8 @@ impl World {
     pub async fn search(&mut self) {
         // No reader fails here, so this changes nothing, in whatever state the work is.
         for it in &self.facts.submissions {
-            let reread = self
-                .server
-                .post(format!("/api/v1/submissions/{}/reread", it.work.id))
-                .json(&json!({}));
+            let reread =
+                self.server.post(format!("/api/v1/rereads/{}", it.work.id)).json(&json!({}));
             let answer = reread.by(&self.facts.seats[it.seat].key).send().await;
             assert!(
                 answer.status.is_client_error()

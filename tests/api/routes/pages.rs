@@ -70,7 +70,9 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         "POST /enroll" => format!("code={}", world.invitation("pilot").await.0),
         "POST /notices/{secret}" => "says=objection-withdrawn".to_owned(),
         "POST /notices/{secret}/files" => FILE.to_owned(),
-        "POST /submissions/{id}/certificate" => format!("csrf_token={csrf}"),
+        "POST /submissions/{id}/certificate" | "POST /submissions/{id}/reread" => {
+            format!("csrf_token={csrf}")
+        }
         "POST /sign-out" => {
             format!("csrf_token={}", by_session.as_ref().map_or("", |browser| &browser.csrf))
         }

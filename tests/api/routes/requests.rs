@@ -158,7 +158,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/submissions/{id}/records", OPENED),
     ("GET /api/v1/submissions/{id}/pack", OPENED),
     ("GET /api/v1/submissions/{id}/cases", WORK),
-    ("POST /api/v1/submissions/{id}/reread", WORK),
+    ("POST /api/v1/rereads/{id}", WORK),
     ("POST /api/v1/submissions/{id}/clearance", WORK),
     ("PUT /api/v1/submissions/{id}/payloads/{sha256}", WRITTEN),
     ("PUT /api/v1/submissions/{id}/manifests/{commitment}", WRITTEN),
@@ -263,6 +263,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /submissions/{id}/certificate", WORK),
     ("GET /submissions/{id}/withdraw", WORK),
     ("POST /submissions/{id}/withdraw", WORK),
+    ("POST /submissions/{id}/reread", WORK),
     ("GET /verify", LOG),
     // Using releases.
     ("GET /releases", LOG),
@@ -344,7 +345,7 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
             about_keys(world, route, target, caller).await
         }
         _ if path.starts_with("/api/v1/sessions") => session(world, route, target, caller).await,
-        _ if path.starts_with("/api/v1/submissions/{id}") => {
+        _ if path.starts_with("/api/v1/submissions/{id}") || path == "/api/v1/rereads/{id}" => {
             submission(world, route, target, caller).await
         }
         _ if path.starts_with("/api/v1/entries/") => entry(world, route, target, caller).await,
@@ -625,8 +626,8 @@ async fn submission(world: &World, route: &str, target: &str, caller: &Caller) -
         "GET /api/v1/submissions/{id}/envelope" => server.get(path("/envelope".into())),
         "GET /api/v1/submissions/{id}/lineage" => server.get(path("/lineage".into())),
         "GET /api/v1/submissions/{id}/cases" => server.get(path("/cases".into())),
-        "POST /api/v1/submissions/{id}/reread" => {
-            server.post(path("/reread".into())).json(&json!({}))
+        "POST /api/v1/rereads/{id}" => {
+            server.post(format!("/api/v1/rereads/{id}")).json(&json!({}))
         }
         "POST /api/v1/submissions/{id}/clearance" => {
             server.post(path("/clearance".into())).json(&json!({ "purposes": ["training"] }))

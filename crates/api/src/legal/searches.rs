@@ -122,6 +122,20 @@ impl UnreadInfo {
     }
 }
 
+/// A file on which the service's reader failed, so that its text was not searched.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[doc(hidden)]
+pub struct ReaderFailureInfo {
+    /// `submission`, `draft` or `attachment`.
+    pub kind: String,
+    /// The ID of the submission, the draft or the case.
+    pub id: Uuid,
+    /// The file's path.
+    pub path: String,
+    /// Why, in English.
+    pub reason: String,
+}
+
 /// A portal draft, or the attachments of a case, that a search found.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[non_exhaustive]
@@ -185,6 +199,10 @@ pub struct ContentSearchAnswer {
     /// On the first page: the portal drafts and notice attachments that match.
     #[serde(default)]
     pub other: FoundItemsInfo,
+    /// On the last page: the newest files on which the reader failed, as far as the caller may read them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[doc(hidden)]
+    pub reader_failures: Vec<ReaderFailureInfo>,
 }
 
 impl ContentSearchAnswer {
@@ -196,6 +214,6 @@ impl ContentSearchAnswer {
         unread: Vec<UnreadInfo>,
         other: FoundItemsInfo,
     ) -> Self {
-        Self { search, snippets, unread, other }
+        Self { search, snippets, unread, other, reader_failures: Vec::new() }
     }
 }

@@ -198,7 +198,7 @@ impl<'s> Judge<'s> {
                     Label::Place if mention.has(sign::CUE) && self.vocabulary.is_rare(&name) => {
                         (EntityKind::Organization, self.organization(&name, mention))
                     }
-                    Label::Place => (EntityKind::Place, Verdict::Stays(Reason::Place)),
+                    _ => (EntityKind::Place, Verdict::Stays(Reason::Place)),
                 };
                 (name, kind, verdict, mention)
             });

@@ -12,8 +12,8 @@ use aho_corasick::AhoCorasick;
 use rayon::prelude::*;
 use sha2::{Digest as _, Sha256};
 
+pub(crate) use attestry_readers::notice::Notice;
 pub use error::{RuleError, Trouble};
-pub(crate) use notice::Notice;
 use pattern::Pattern;
 
 use crate::detect::checksum::Checksum;

@@ -20,7 +20,7 @@ use self::sources::Source;
 pub(crate) use self::sources::Sources;
 use crate::anonymize::{PlanError, Probe, Replacer, pictures};
 use crate::report::{NotRead, Reason};
-use crate::scan::{Scan, Scanner, Site};
+use crate::scan::{Scan, Scanner, Sink as _, Site};
 
 /// The outline of a file. Its text is in chunks, which a page parses only as they scroll into view.
 #[derive(Debug, Default, Serialize)]

@@ -18,7 +18,7 @@ pub(super) struct Links {
 }
 
 impl Links {
-    pub(super) fn of(package: &impl Parts, names: &[String]) -> Self {
+    pub(super) fn of(package: &dyn Parts, names: &[String]) -> Self {
         let mut links = Self::default();
         for name in names {
             for image in package.links(name).into_iter().filter(|it| it.kind == "image") {

@@ -4,6 +4,8 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 
+use attestry_readers::scan::Viewer;
+
 use super::page::Page;
 use super::parts::Links;
 use crate::anonymize::pictures::{self, ImageFile};
@@ -11,12 +13,13 @@ use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
 use crate::picture::{pixels, tiff};
+use crate::plain::table;
 use crate::read::ooxml::package::Parts;
 use crate::read::pdf::cover::Standing;
 use crate::read::pdf::document::Pdf;
 use crate::read::pdf::page::{Looked, Run};
 use crate::read::pdf::pages::standing_of;
-use crate::read::{html, is_plain, table};
+use crate::read::{html, is_plain};
 use crate::scan::{Scan, Site};
 
 /// Most bytes of text in one view. Each cell, line or word counts [`ITEM_BYTES`] more.
@@ -99,44 +102,6 @@ impl Sources {
         }
     }
 
-    pub(crate) fn add_html(&mut self, site: &Site, source: &str) {
-        let mut block = Block::whole();
-        for (part, channel) in
-            html::texts(source).iter().zip([Channel::Visible, Channel::HiddenText])
-        {
-            part.text.lines().for_each(|line| block.push(Place::of(channel), line.trim()));
-        }
-        self.add_block(site, &block);
-    }
-
-    pub(crate) fn add_links(&mut self, site: &Site, package: &impl Parts, names: &[String]) {
-        self.push(site, Source::Links(Links::of(package, names)));
-    }
-
-    /// Adds the words of a page, and after them the text that it hides.
-    pub(crate) fn add_page(
-        &mut self,
-        site: &Site,
-        pdf: &Pdf,
-        number: u32,
-        looked: &Looked,
-        runs: &[Run],
-    ) {
-        let page = Page::of(pdf, number, looked);
-        if self.fits(SOURCE_BYTES + page.text.len() + page.words.len() * ITEM_BYTES) {
-            self.push(site, Source::Page(page));
-        }
-        let mut hidden = Block::whole();
-        for run in runs.iter().filter(|run| !matches!(run.standing, Standing::Seen | Standing::Ocr))
-        {
-            hidden
-                .push(Place { page: number, ..Place::of(standing_of(run.standing).0) }, &run.text);
-        }
-        if !hidden.is_empty() {
-            self.add_block(site, &hidden);
-        }
-    }
-
     fn add_text(&mut self, site: &Site, kind: Kind, bytes: &[u8]) {
         let (text, _) = crate::text::decode(&bytes[..bytes.len().min(TEXT_BYTES_MAX)]);
         let (text, name) = (text.trim_start_matches('\u{feff}'), site.name().to_lowercase());
@@ -192,11 +157,39 @@ impl Sources {
     }
 }
 
-impl Scan<'_> {
-    pub(crate) const fn is_viewing(&self) -> bool {
-        self.sources.is_some()
+impl Viewer for Sources {
+    fn add_html(&mut self, site: &Site, source: &str) {
+        let mut block = Block::whole();
+        for (part, channel) in
+            html::texts(source).iter().zip([Channel::Visible, Channel::HiddenText])
+        {
+            part.text.lines().for_each(|line| block.push(Place::of(channel), line.trim()));
+        }
+        self.add_block(site, &block);
     }
 
+    fn add_links(&mut self, site: &Site, package: &dyn Parts, names: &[String]) {
+        self.push(site, Source::Links(Links::of(package, names)));
+    }
+
+    fn add_page(&mut self, site: &Site, pdf: &Pdf, number: u32, looked: &Looked, runs: &[Run]) {
+        let page = Page::of(pdf, number, looked);
+        if self.fits(SOURCE_BYTES + page.text.len() + page.words.len() * ITEM_BYTES) {
+            self.push(site, Source::Page(page));
+        }
+        let mut hidden = Block::whole();
+        for run in runs.iter().filter(|run| !matches!(run.standing, Standing::Seen | Standing::Ocr))
+        {
+            hidden
+                .push(Place { page: number, ..Place::of(standing_of(run.standing).0) }, &run.text);
+        }
+        if !hidden.is_empty() {
+            self.add_block(site, &hidden);
+        }
+    }
+}
+
+impl Scan<'_> {
     /// Hands a file to the view, if one is being made. Returns whether no reader needs to see it.
     pub(crate) fn view_file(&mut self, site: &Site, kind: Kind, bytes: &[u8]) -> bool {
         let Some(sources) = &mut self.sources else { return false };

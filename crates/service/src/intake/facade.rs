@@ -51,7 +51,7 @@ delegate! {
     #[doc(hidden)]
     async fn sketch_of(&'a self, name: String, bytes: Vec<u8>) -> Result<Sketch, ServiceError>;
     #[doc(hidden)]
-    async fn reread(&'a self, caller: &'a KeyRecord, submission: Uuid) -> Result<super::reread::Reread, ServiceError>;
+    async fn failed_files_for(&'a self, caller: &'a KeyRecord, submission: Uuid) -> Result<Vec<super::reread::FailedFile>, ServiceError>;
     async fn scan_turn(&'a self, key: Thumbprint) -> Result<Turn, Busy>;
     async fn search_beforehand(
         &'a self,

@@ -228,7 +228,7 @@ impl IntakeService {
     }
 
     /// Drops everything that reading has left of these submissions, drafts or cases.
-    pub(super) async fn forget_reads(&self, owners: &[Uuid]) -> Result<(), ServiceError> {
+    pub(crate) async fn forget_reads(&self, owners: &[Uuid]) -> Result<(), ServiceError> {
         if owners.is_empty() {
             return Ok(());
         }

@@ -9,23 +9,34 @@ use attestry_vault::VaultError;
 use attestry_worker::Failure;
 use uuid::Uuid;
 
-use super::{IntakeService, scan::REPORT_BYTES_MAX};
+use super::{IntakeService, scan::REPORT_BYTES_MAX, texts::ListedFile};
 use crate::{
     ServiceError,
     kernel::{authorize::Action, setback},
 };
 
+/// A file on which this node's reader failed.
+#[derive(Clone, Debug)]
+pub struct FailedFile {
+    /// Its path.
+    pub path: String,
+    /// Its SHA-256.
+    pub sha256: Hash,
+    /// Why it was not read.
+    pub failure: Failure,
+}
+
 /// What a request to read again has found.
 pub struct Reread {
-    /// The files on which this node's reader had failed, each with the reason.
-    pub files: Vec<(Hash, String)>,
+    /// The files on which the reader had failed.
+    pub files: Vec<FailedFile>,
     /// Whether anything is read again.
     pub is_queued: bool,
 }
 
 impl IntakeService {
     /// Forgets the reader's failures on a submission, and indexes and scans it again in the background.
-    pub(super) async fn reread(
+    pub(crate) async fn reread(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -66,18 +77,51 @@ impl IntakeService {
         Ok(reread)
     }
 
-    async fn failed_files(&self, submission: Uuid) -> Result<Vec<(Hash, String)>, ServiceError> {
+    /// The failed files of a submission, or none if the caller may not read it. The caller's access is not logged here.
+    pub(crate) async fn failed_files_for(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+    ) -> Result<Vec<FailedFile>, ServiceError> {
+        if !self.has_failures(submission).await? {
+            return Ok(Vec::new());
+        }
+        match self.kernel.submission_for(caller, Action::ReadContent, submission).await {
+            Ok((record, _)) if !record.ordered => self.failed_files(submission).await,
+            Ok(_) | Err(ServiceError::Forbidden(_) | ServiceError::NotFound { .. }) => {
+                Ok(Vec::new())
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    pub(crate) async fn has_failures(&self, owner: Uuid) -> Result<bool, ServiceError> {
+        let Some(attempts) = self.attempts() else { return Ok(false) };
+        Ok(!attempts.failures(owner).await?.is_empty())
+    }
+
+    async fn failed_files(&self, submission: Uuid) -> Result<Vec<FailedFile>, ServiceError> {
+        self.failed_among(submission, self.listed_files(submission).await?).await
+    }
+
+    /// Those of the files stored under `owner` on which the reader failed.
+    pub(crate) async fn failed_among(
+        &self,
+        owner: Uuid,
+        files: Vec<ListedFile>,
+    ) -> Result<Vec<FailedFile>, ServiceError> {
         let Some(attempts) = self.attempts() else { return Ok(Vec::new()) };
-        let (failures, mut files) =
-            (HashMap::<_, _>::from_iter(attempts.failures(submission).await?), Vec::new());
+        let (failures, mut failed) =
+            (HashMap::<_, _>::from_iter(attempts.failures(owner).await?), Vec::new());
         if failures.is_empty() {
-            return Ok(files);
+            return Ok(failed);
         }
-        for file in self.listed_files(submission).await? {
-            let code = failures.get(&self.attempt_term(submission, file.sha256).await?);
-            files.extend(code.map(|code| (file.sha256, Failure::from_code(code).to_string())));
+        for ListedFile { path, sha256, .. } in files {
+            if let Some(code) = failures.get(&self.attempt_term(owner, sha256).await?) {
+                failed.push(FailedFile { path, sha256, failure: Failure::from_code(code) });
+            }
         }
-        Ok(files)
+        Ok(failed)
     }
 
     /// Whether the last report has a failure of the reader. Another node may have made it.

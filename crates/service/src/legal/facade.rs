@@ -252,6 +252,15 @@ delegate! {
     #[doc(hidden)]
     async fn later_matches(&'a self, hold: &'a HoldTold) -> Result<Vec<Uuid>, ServiceError>;
     #[doc(hidden)]
+    async fn reread(&'a self, caller: &'a KeyRecord, id: Uuid) -> Result<crate::intake::reread::Reread, ServiceError>;
+    #[doc(hidden)]
+    async fn reader_failures(
+        &'a self,
+        officer: &'a KeyRecord,
+        program: Option<&'a str>,
+        stated: &'a Stated,
+    ) -> Result<Vec<super::search::ReaderFailure>, ServiceError>;
+    #[doc(hidden)]
     async fn unreadable_for_holds(
         &'a self,
         officer: &'a KeyRecord,

@@ -291,7 +291,8 @@ impl LegalService {
         self.kernel.authorize(Some(officer), Action::PlaceHold, Thing::Program(program))?;
         let Some(texts) = self.intake.texts() else { return Ok((0, Vec::new())) };
         let unread = texts.unread(programs_of(program), UNREADABLE_LISTED).await?;
-        let drafts = Box::pin(self.unreadable_drafts(programs_of(program))).await?;
+        let items = Box::pin(self.unreadable_items(programs_of(program))).await?;
+        let drafts = items.iter().filter(|it| it.kind == ItemKind::Draft).count() as u64;
         Ok((unread.total + drafts, unread.newest.into_iter().map(|(id, _)| id).collect()))
     }
 

@@ -19,6 +19,7 @@ use attestry_service::{
     ServiceError,
     audit::custody::CustodyEvent,
     clearance::{flags::Obstacles, review::Sides},
+    intake::reread::FailedFile,
     kernel::authorize::Action,
     legal::cases::OwnCase,
 };
@@ -26,7 +27,7 @@ use attestry_store::ledger::SubmissionRecord;
 use axum::{
     extract::{Path, Query, State},
     http::header,
-    response::{IntoResponse as _, Response},
+    response::{IntoResponse as _, Redirect, Response},
 };
 use uuid::Uuid;
 
@@ -35,6 +36,7 @@ use super::{
     timeline::{self, Event},
 };
 use crate::{
+    act::Act,
     clearance::review::{LISTED, Part},
     frame::Frame,
     identity::session::to_sign_in,
@@ -91,6 +93,7 @@ struct SubmissionPage<'a> {
     keeps_own: bool,
     state: &'static str,
     obstacles: Obstacles,
+    failed: Vec<FailedFile>,
     purposes: Vec<&'static str>,
     missing: Vec<&'static str>,
     manifests: Vec<Files>,
@@ -221,6 +224,7 @@ pub(crate) async fn show(
         purpose: stated.purpose.map(AccessPurpose::as_str),
         state: if is_own { own_status(&record, obstacles.blocks()) } else { status(&record) },
         obstacles,
+        failed: app.service.failed_files_for(&caller.key, id).await?,
         purposes: record.cleared.iter().map(|purpose| purpose.as_str()).collect(),
         missing: record.attested.missing().map(|kind| kind.as_str()).collect(),
         manifests: files(&app, id, &sides, from).await?,
@@ -230,6 +234,19 @@ pub(crate) async fn show(
         steps: timeline::steps(&app, &f, &caller.key, &events, told).await?,
         titles: SubmissionNames::load(&app, &f, &others).await?,
     }))
+}
+
+/// `POST /submissions/{id}/reread`.
+pub(crate) async fn reread(
+    State(app): App,
+    Path(id): Path<String>,
+    Query(purpose): Query<PurposeQuery>,
+    act: Act,
+) -> Result<Redirect, Problem> {
+    let (id, purpose) = (submission_id(&id)?, purpose.stated_in(None)?.purpose);
+    app.service.reread(&act.key, id).await?;
+    let query = purpose.map(|it| format!("?purpose={}", it.as_str())).unwrap_or_default();
+    Ok(Redirect::to(&format!("/submissions/{id}{query}")))
 }
 
 /// The status that pages show. A legal hold suspends clearance, whatever the review said.

@@ -51,8 +51,8 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
 ///
 /// The files are indexed and scanned in the background. A scan is logged only if its result differs.
 #[utoipa::path(
-    post, path = "/api/v1/submissions/{id}/reread", tag = "Submissions",
-    params(("id" = uuid::Uuid, Path, description = "Submission")),
+    post, path = "/api/v1/rereads/{id}", tag = "Submissions",
+    params(("id" = uuid::Uuid, Path, description = "A submission, or for legal officers also a draft or a case")),
     responses(
         (status = 200, body = RereadInfo, description = "What is read again, if anything"),
         (status = 401, body = Problem, description = "Missing or invalid token"),
@@ -70,7 +70,7 @@ async fn reread(
     let files = reread
         .files
         .into_iter()
-        .map(|(sha256, reason)| FailedFileInfo { sha256: sha256.to_hex(), reason });
+        .map(|it| FailedFileInfo { sha256: it.sha256.to_hex(), reason: it.failure.to_string() });
     Ok(Json(RereadInfo { is_queued: reread.is_queued, files: files.collect() }))
 }
 

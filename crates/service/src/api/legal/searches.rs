@@ -4,8 +4,8 @@ use attestry_api::{
     legal::{
         cases::ListInfo,
         searches::{
-            ContentSearchAnswer, FoundInfo, FoundItemInfo, FoundItemsInfo, SearchAnswer,
-            SearchRequest, SnippetInfo, UnreadInfo,
+            ContentSearchAnswer, FoundInfo, FoundItemInfo, FoundItemsInfo, ReaderFailureInfo,
+            SearchAnswer, SearchRequest, SnippetInfo, UnreadInfo,
         },
     },
     problem::Problem,
@@ -19,7 +19,8 @@ use crate::{
     legal::{
         inventory::kind_name,
         search::{
-            ContentSearched, Found, FoundItem, LookedFor, Searched, Snippet, findable_states,
+            ContentSearched, Found, FoundItem, LookedFor, ReaderFailure, Searched, Snippet,
+            findable_states,
         },
     },
 };
@@ -58,12 +59,20 @@ impl From<ContentSearched> for ContentSearchAnswer {
             FoundItemInfo::new(kind, record.id, record.program, title, paths)
         };
         let items = searched.items.found.into_iter().map(item).collect();
-        Self::new(
+        let failure = |it: ReaderFailure| ReaderFailureInfo {
+            kind: it.item.map_or("submission", kind_name).to_owned(),
+            id: it.id,
+            path: it.file.path,
+            reason: it.file.failure.to_string(),
+        };
+        let mut answer = Self::new(
             searched.searched.into(),
             searched.snippets.into_iter().map(snippet).collect(),
             searched.unread.into_iter().map(unread).collect(),
             FoundItemsInfo::new(items, searched.items.total, searched.items.unread),
-        )
+        );
+        answer.reader_failures = searched.failures.into_iter().map(failure).collect();
+        answer
     }
 }
 

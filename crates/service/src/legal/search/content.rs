@@ -19,7 +19,7 @@ use attestry_worker::Lane;
 use futures_util::future::join_all;
 use uuid::Uuid;
 
-use super::{FoundItems, LookedFor, Searched, query::alternatives};
+use super::{FoundItems, LookedFor, ReaderFailure, Searched, query::alternatives};
 use crate::{
     Rejection, ServiceError,
     intake::{reader::Reader, sketch::Sketch, words::words},
@@ -60,6 +60,8 @@ pub struct ContentSearched {
     pub unread: Vec<(Uuid, u32)>,
     /// On the first page: the drafts and notice attachments that match.
     pub items: FoundItems,
+    /// On the last page of a search in the text of files: the newest files on which the reader failed.
+    pub failures: Vec<ReaderFailure>,
 }
 
 /// What a snippet is to show.
@@ -144,7 +146,16 @@ impl LegalService {
             }
             Some(_) => FoundItems::default(),
         };
-        let mut answer = ContentSearched { searched, snippets: BTreeMap::new(), unread, items };
+        let is_in_text =
+            looked_for.words.is_some() || looked_for.excerpt.is_some() || example.is_some();
+        let failures = match is_in_text && searched.next.is_none() {
+            true => {
+                Box::pin(self.reader_failures(officer, searched.program.as_deref(), stated)).await?
+            }
+            false => Vec::new(),
+        };
+        let mut answer =
+            ContentSearched { searched, snippets: BTreeMap::new(), unread, items, failures };
         let ids: Vec<Uuid> = answer.searched.found.iter().map(|found| found.0.id).collect();
         let sought = Arc::new(match (example, &looked_for.words) {
             _ if ids.is_empty() => return Ok(answer),

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use attestry_platform::cause::Cause;
 use attestry_proof::hash::Hash;
-use attestry_scrub::DenyList;
+use attestry_scrub::{DenyList, report::READER_FAILED};
 use attestry_worker::Lane;
 use uuid::Uuid;
 
@@ -45,7 +45,7 @@ impl Excerpt {
 }
 
 impl LegalService {
-    /// Whether an excerpt stands in a file of the submission.
+    /// Whether an excerpt stands in a file of the submission; `None` if it may, in one on which the reader failed.
     ///
     /// # Errors
     /// [`ServiceError::Busy`] if others read long lists for too long, or a failing store or vault.
@@ -53,7 +53,7 @@ impl LegalService {
         &self,
         submission: Uuid,
         excerpt: &Excerpt,
-    ) -> Result<bool, ServiceError> {
+    ) -> Result<Option<bool>, ServiceError> {
         let mut files: BTreeSet<(String, Hash)> = BTreeSet::new();
         let lists = self.kernel.ledger.manifests_of(submission).await?;
         let _turn = match lists.iter().map(|list| list.files).sum::<u64>() > FEW_FILES_MAX {
@@ -72,13 +72,13 @@ impl LegalService {
         self.files_have_excerpt((submission, Lane::Request), files, excerpt).await
     }
 
-    /// Whether an excerpt stands in one of these files, which are stored under `owner`.
+    /// The same for these files, which are stored under `owner`.
     pub(super) async fn files_have_excerpt(
         &self,
         (owner, lane): (Uuid, Lane),
         files: BTreeSet<(String, Hash)>,
         excerpt: &Excerpt,
-    ) -> Result<bool, ServiceError> {
+    ) -> Result<Option<bool>, ServiceError> {
         let mut reader = self.intake.text_reader(lane)?.with_ocr(self.intake.pictures.get());
         reader.phrase = Some(excerpt.0.clone());
         let (names, files) = files.into_iter().unzip();
@@ -86,7 +86,8 @@ impl LegalService {
             .intake
             .scan_files(&reader, names, Contents::Stored { owner, files, is_new: false })
             .await?;
-        Ok(report.findings.iter().any(|finding| finding.rule == FOUND))
+        let has = |rule: &str| report.findings.iter().any(|finding| finding.rule == rule);
+        Ok((has(FOUND) || !has(READER_FAILED)).then(|| has(FOUND)))
     }
 }
 

@@ -55,7 +55,7 @@ const PAGE: u32 = 32;
 /// Most submissions looked at for one answer: words are shared by all programs.
 const LOOKED_AT_MAX: usize = 5_000;
 /// Submissions with unreadable files that an answer names.
-const UNREAD_LISTED: u32 = 50;
+pub(super) const UNREAD_LISTED: u32 = 50;
 /// Most submissions, and bytes of them, whose files are read for one answer.
 const READ_MAX: (u64, u64) = (20, 256 << 20);
 
@@ -437,8 +437,12 @@ impl LegalService {
             search.answer.read += 1;
             search.bytes += manifests.iter().map(|manifest| manifest.bytes).sum::<u64>();
             match self.has_excerpt(record.id, excerpt).await {
-                Ok(true) => {}
-                Ok(false) => return Ok(()),
+                Ok(Some(true)) => {}
+                Ok(Some(false)) => return Ok(()),
+                Ok(None) => {
+                    search.answer.unread += 1;
+                    return Ok(());
+                }
                 Err(error @ (ServiceError::Store(_) | ServiceError::Busy)) => return Err(error),
                 Err(error) => {
                     tracing::error!(submission = %record.id, %error, "the submission's files could not be read");

@@ -218,18 +218,25 @@ impl LegalService {
         Ok(index.items.iter().filter(|(id, item)| is_match(*id, item)).map(|it| it.1).collect())
     }
 
-    /// How many drafts of one program, or of all, have files that cannot be read in full.
-    pub(in crate::legal) async fn unreadable_drafts(
+    /// The items of one program, or of all, with files that cannot be read in full, newest first.
+    pub(in crate::legal) async fn unreadable_items(
         &self,
         program: Option<&str>,
-    ) -> Result<u64, ServiceError> {
-        let index = self.index_items(NEWEST_WITHIN).await?;
+    ) -> Result<Vec<ItemRecord>, ServiceError> {
+        let mut index = self.index_items_of(&[ItemKind::Draft], NEWEST_WITHIN).await?;
         let unread = self.having(&index, [By::Unreadable]).await?;
-        let drafts = unread.iter().filter_map(|id| index.items.get(id));
-        let counts = |it: &&ItemRecord| {
-            it.kind == ItemKind::Draft && program.is_none_or(|program| program == it.program)
-        };
-        Ok(drafts.filter(counts).count() as u64)
+        let mut items = Vec::from_iter(unread.iter().filter_map(|id| index.items.remove(id)));
+        items.retain(|it| program.is_none_or(|program| program == it.program));
+        items.sort_unstable_by_key(|it| std::cmp::Reverse((it.stored_at, it.id)));
+        Ok(items)
+    }
+
+    /// Removes an item's terms, so that it is due again.
+    pub(super) async fn index_again(&self, item: &ItemRecord) -> Result<(), ServiceError> {
+        let (id, mut revisions) = (revision_id(item), self.item_reads.revisions.lock().await);
+        self.kernel.ledger.search().forget(&[id]).await?;
+        revisions.entry(id).and_modify(|is_indexed| *is_indexed = false);
+        Ok(())
     }
 
     /// The items that fit a search which was authorized for one program or for all. Each draft among them is logged as
@@ -337,7 +344,8 @@ impl LegalService {
         let (id, lane) = (item.record.vault_id, lane_of(item, Lane::Request));
         if let Some(excerpt) = excerpt {
             let files = item.files.iter().map(|file| (file.path.clone(), file.sha256)).collect();
-            if !self.files_have_excerpt((id, lane), files, excerpt).await? {
+            // An item with a failed file is counted as unread already.
+            if self.files_have_excerpt((id, lane), files, excerpt).await? != Some(true) {
                 return Ok(false);
             }
         }

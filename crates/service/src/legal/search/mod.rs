@@ -7,6 +7,7 @@
 
 mod content;
 mod excerpt;
+mod failures;
 mod find;
 pub(super) mod item_reads;
 mod items;
@@ -17,6 +18,7 @@ pub(super) use self::query::{alternatives, require_words};
 #[doc(hidden)]
 pub use self::{
     content::{ContentSearched, Snippet},
+    failures::ReaderFailure,
     items::{FoundItem, FoundItems},
 };
 use super::LegalService;

@@ -27,8 +27,8 @@ use attestry_service::{
     legal::{
         custodians::CustodianTold,
         holds::{HoldTold, Holds, keywords_of, programs_of, what_somebody_has},
-        inventory::Within,
-        search::LookedFor,
+        inventory::{ItemKind, Within},
+        search::{LookedFor, ReaderFailure},
     },
 };
 use attestry_store::ledger::{KeyRecord, Role};
@@ -335,6 +335,7 @@ struct Unreadable {
     count: u64,
     /// The newest of them that the hold does not cover, with their names.
     uncovered: Vec<(Uuid, String)>,
+    failures: Vec<ReaderFailure>,
 }
 
 impl Unreadable {
@@ -349,7 +350,13 @@ impl Unreadable {
         });
         let names = SubmissionNames::load(app, f, &ids).await?;
         let uncovered = ids.into_iter().map(|id| (id, names.of(id))).collect();
-        Ok((count > 0).then_some(Self { count, uncovered }))
+        let session = session_method(f.member().and_then(|it| it.caller.session.as_ref()));
+        let stated = Stated { purpose: Some(AccessPurpose::Legal), note: None, session };
+        let program = programs_of(&officer.program);
+        let mut failures = app.service.reader_failures(officer, program, &stated).await?;
+        // A hold by keywords does not cover attachments.
+        failures.retain(|it| it.item != Some(ItemKind::Attachments));
+        Ok((count > 0).then_some(Self { count, uncovered, failures }))
     }
 
     /// The form of a hold on those that are not covered.

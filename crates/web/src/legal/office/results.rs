@@ -11,7 +11,9 @@ use attestry_service::{
     legal::{
         cases::CaseAction,
         inventory::ItemKind,
-        search::{ContentSearched, Found, FoundItem, FoundItems, Snippet, findable_states},
+        search::{
+            ContentSearched, Found, FoundItem, FoundItems, ReaderFailure, Snippet, findable_states,
+        },
     },
 };
 use attestry_store::ledger::KeyRecord;
@@ -52,6 +54,7 @@ pub(super) struct Results {
     pub unread: u64,
     /// The newest of the submissions that `unread` counts.
     pub unreadable: Vec<Unreadable>,
+    pub failures: Vec<ReaderFailure>,
     pub unsearched: u64,
     pub next: Option<String>,
     /// Drafts and notice attachments.
@@ -108,7 +111,7 @@ impl SearchPanel {
     }
 
     pub fn take(&mut self, answer: ContentSearched) {
-        let ContentSearched { searched, mut snippets, unread, items } = answer;
+        let ContentSearched { searched, mut snippets, unread, items, failures } = answer;
         let row = |Found(record): Found| Row {
             id: record.id,
             state: Some(status(&record)),
@@ -123,6 +126,7 @@ impl SearchPanel {
             program: searched.program,
             unread: searched.unread,
             unreadable: unread.into_iter().map(|(id, files)| Unreadable { id, files }).collect(),
+            failures,
             unsearched: searched.unsearched,
             items,
             next: searched.next.map(|place| place.to_string()),

@@ -224,6 +224,18 @@ search-unread-files = { $count ->
     [one] { $count } Datei
    *[other] { $count } Dateien
 }
+reader-failures = Diese Dateien konnte der Dienst nicht lesen:
+reader-in-submission = Einreichung öffnen
+reader-in-case = Fall öffnen
+reader-in-draft = Im Entwurf
+reader-title = Dateien, die nicht gelesen werden konnten
+reader-hint = Diese Dateien wurden weder gescannt noch indiziert, daher kann die Arbeit nicht freigegeben werden. Die einreichende Person kann sie durch kleinere oder einfachere ersetzen. Ein neuer Versuch kann einige Minuten dauern; Dateien, bei denen er scheitert, erscheinen wieder in dieser Liste.
+reader-again = Erneut versuchen
+reader-crashed = Das Lesen ist fehlgeschlagen.
+reader-out-of-memory = Sie braucht zu viel Arbeitsspeicher.
+reader-out-of-time = Das Lesen dauert zu lange.
+reader-answer-too-large = Sie hat zu viel Inhalt.
+reader-invalid-answer = Das Lesen ergab ein ungültiges Ergebnis.
 search-file = Datei-Hash
 search-file-hint = Ein SHA-256-Hash (64 Hexadezimalzeichen). Findet exakte Kopien.
 search-excerpt = Text in einer Datei

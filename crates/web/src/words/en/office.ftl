@@ -224,6 +224,18 @@ search-unread-files = { $count ->
     [one] { $count } file
    *[other] { $count } files
 }
+reader-failures = The service could not read these files:
+reader-in-submission = Open the submission
+reader-in-case = Open the case
+reader-in-draft = In draft
+reader-title = Files that could not be read
+reader-hint = These files were not scanned or indexed, so the work cannot be cleared. The contractor can replace them with smaller or simpler ones. Another attempt can take a few minutes; files that fail again return to this list.
+reader-again = Try again
+reader-crashed = Reading it failed.
+reader-out-of-memory = It needs too much memory.
+reader-out-of-time = It takes too long to read.
+reader-answer-too-large = It has too much content.
+reader-invalid-answer = Reading it gave an invalid result.
 search-file = File hash
 search-file-hint = A SHA-256 hash (64 hexadecimal characters). Finds exact copies.
 search-excerpt = Text in a file

@@ -1,0 +1,53 @@
+//! The words that Office and OpenDocument use for their own parts, types and built-in styles. A term such as `Footer`
+//! is no mention there, and cannot be replaced.
+
+use std::collections::HashSet;
+use std::sync::LazyLock;
+
+use crate::finding::{Channel, Location};
+
+/// The field of a finding in the name of a package's part.
+pub const PART_NAME: &str = "part name";
+
+/// Folders in which packages keep their images and embedded files.
+const FOLDERS: [&str; 7] =
+    ["word/", "xl/", "ppt/", "docProps/", "Pictures/", "Thumbnails/", "ObjectReplacements/"];
+
+/// Fields that hold what an author typed.
+#[rustfmt::skip]
+const FREE_TEXT: [&str; 9] = ["alt", "comment", "descr", "description", "display", "prompt", "text", "title", "tooltip"];
+
+/// Attributes of a sheet's rules whose values are keywords, such as `lessThanOrEqual`.
+const KEYWORDS: [&str; 5] = ["errorStyle", "imeMode", "operator", "timePeriod", "type"];
+
+static WORDS: LazyLock<HashSet<&str>> =
+    LazyLock::new(|| include_str!("words.txt").split_whitespace().collect());
+
+pub fn is_part_name(name: &str) -> bool {
+    FOLDERS.iter().any(|folder| name.starts_with(folder))
+}
+
+/// Whether a match is the format's own vocabulary, in a part's name or in markup.
+pub fn is_vocabulary(matched: &str, location: &Location) -> bool {
+    // The default number format of a chart.
+    if matched == "General"
+        && location.part.as_deref().is_some_and(|part| part.contains("/charts/"))
+    {
+        return true;
+    }
+    let is_markup = location.field.as_deref().is_some_and(|field| match location.channel {
+        Channel::FileName => field == PART_NAME,
+        Channel::OtherPart | Channel::Cache => {
+            location.part.is_some() && !FREE_TEXT.contains(&field)
+        }
+        Channel::Property | Channel::Metadata => {
+            matches!(field, "Application" | "Template" | "generator")
+        }
+        _ => location.sheet.is_some() && location.cell.is_none() && KEYWORDS.contains(&field),
+    });
+    let mut words =
+        matched.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty()).peekable();
+    is_markup
+        && words.peek().is_some()
+        && words.all(|word| WORDS.contains(word.to_lowercase().as_str()))
+}
