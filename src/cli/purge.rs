@@ -76,7 +76,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         }
         Ok(result?)
     })?;
-    if !purged.recalled.is_empty() && request.leftovers.is_none() {
+    if purged.is_unconfirmed {
         output.line("  the deletion is not confirmed yet: to sign a confirmation, run the same command with");
         output.line("  --copies, --backups and --derived, each none, gone, or 'WHAT: WHY'");
     } else if !purged.recalled.is_empty() && purged.confirmed.is_empty() {

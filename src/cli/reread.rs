@@ -23,12 +23,12 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let id = arguments.id;
     let reread = block_on(async { arguments.caller.connect().await?.reread(id).await })?;
     for file in &reread.files {
-        output.line(format_args!("  {}: {}", file.sha256, plain(&file.reason)));
+        output.line(format_args!("  {}: last time, {}", file.sha256, plain(&file.reason)));
     }
     if reread.is_queued {
         output.good("queued to be read again; a submission gets a new scan if the result differs");
     } else {
-        output.line("the reader failed on none of its files, so nothing is read again");
+        output.line("it has no stored file on which the reader failed, so nothing is read again");
     }
     output.json(&reread);
     Ok(ExitCode::SUCCESS)

@@ -16,8 +16,8 @@ use crate::api::{
     clock,
     originals::{assert_forbidden, set_allowed},
     support::{
-        Answer, Call, Member, Receiver, Refusal, Server, Work, fsck, hold, hold_on, hold_release,
-        review,
+        Answer, Call, Member, Receiver, Refusal, Server, Work, fsck, hold, hold_in, hold_on,
+        hold_release, review,
     },
     takedown::{Scene, holds::matter_id},
 };
@@ -214,6 +214,32 @@ async fn a_draft_waits_until_it_is_erased_and_a_hold_prevents_that() {
     let again = portal.post(&request("b", OWNER, &content("b"))).await.status(200).json();
     assert_eq!((&again["status"], &again["contractor"]), (&json!("erased"), &Value::Null));
     fsck(scene.server).await;
+}
+
+#[tokio::test]
+async fn operations_finds_every_draft_but_reads_only_what_it_holds() {
+    let scene = Scene::new().await;
+    let server = &scene.server;
+    let visitor = server.person_in("operations", &["legal"], "op@example.org").await;
+    let id = Portal::new(server, "acme", &["create"]).await.prepare("a", OWNER).await;
+    let found = async |officer: &Member| {
+        let search = async || {
+            let body = json!({ "search": { "words": "original" } });
+            let call = server.post("/api/v1/searches/content?purpose=legal").json(&body);
+            let found = call.by(officer).send().await.status(200).json()["other"]["found"].take();
+            (found[0]["id"] == json!(id)).then(|| json!([found[0]["title"], found[0]["files"]]))
+        };
+        server.until("the index", search).await
+    };
+    let readable = json!(["Memo", ["deliverable/work.txt"]]);
+    assert_eq!(found(&scene.first).await, readable);
+    assert_eq!(found(&visitor).await, json!([null, []]));
+    let reread = || server.post(format!("/api/v1/rereads/{id}")).json(&json!({})).by(&visitor);
+    reread().send().await.status(404);
+    let placed = hold_in(server, (&visitor, "operations"), (matter_id(), hold_on(&[id])), &[]);
+    server.send(&placed, &visitor).await.status(201);
+    assert_eq!(found(&visitor).await, readable);
+    reread().send().await.status(200);
 }
 
 #[tokio::test]

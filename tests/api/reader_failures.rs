@@ -10,7 +10,7 @@ use crate::{
     api::{
         sessions::sign_in,
         support::{Member, Server, Work, fsck, review},
-        takedown::notice,
+        takedown::{Scene, notice},
     },
     support::{TIMEOUT, worker::TestWorker},
 };
@@ -172,4 +172,22 @@ async fn no_file_is_blamed_when_no_worker_starts() {
     program.turn("real");
     server.service.scan_due().await.unwrap();
     assert_eq!(last_scan(&server, &work).await.unwrap().not_read, 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn nothing_is_queued_once_the_failed_files_are_erased() {
+    let program = TestWorker::new("abort");
+    let scene = Scene::on(Server::with_workers(program.settings(TIMEOUT)).await).await;
+    let (server, owner) = (&scene.server, &scene.owner);
+    let Ok(work) = Work::with_files(server, owner, [&[("a.txt", MEMO)], &[("b.txt", MEMO)]]).await
+    else {
+        panic!("refused")
+    };
+    work.attest(server, owner).await;
+    server.service.scan_due().await.unwrap();
+    let case = scene.objected_to(&[format!("{} {}", work.id, Hash::of(MEMO))]).await;
+    scene.reaches(case, "closed").await;
+    let reread = server.post(format!("/api/v1/rereads/{}", work.id)).json(&json!({}));
+    let answer = reread.by(&scene.first).send().await.status(200).json();
+    assert_eq!(answer, json!({ "queued": false, "files": [] }));
 }

@@ -2,7 +2,8 @@
 
 use crate::cli::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 47] = [
+const COMMANDS: [&str; 48] = [
+    "reread",
     "approval",
     "monitor",
     "recover-admin",

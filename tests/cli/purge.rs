@@ -504,12 +504,19 @@ fn whoever_purged_signs_what_is_left_and_is_asked_no_more() {
     let purged = taken.purge(&[]).exits(DONE).json();
     assert_eq!((&purged["removed"], &purged["confirmed"]), (&json!([gone]), &json!([])));
     assert_eq!(taken.removals()[0]["state"], "acknowledged");
+    let asks_to_confirm = || {
+        let (url, key, directory) = (scene.url(), scene.key("lab"), scene.at("release"));
+        let purge = ["purge", &directory, "--server", &url, "--key", &key];
+        crate::cli::support::attestry(&purge).exits(DONE).stdout.contains("not confirmed yet")
+    };
+    assert!(asks_to_confirm());
     let purged = taken.purge(&ALL_GONE).exits(DONE).json();
     let said = &purged["confirmed"][0];
     assert_eq!((&said["kind"], &purged["removed"]), (&json!("purge-confirmed"), &json!([])));
     let asked = taken.removals();
     assert_eq!(asked[0]["state"], "purge-confirmed", "{asked}");
     assert_eq!(asked[0]["confirmed_index"], said["registered"]["index"], "{asked}");
+    assert!(!asks_to_confirm());
     // Each night again, it says nothing new.
     let again = taken.purge(&ALL_GONE).exits(DONE).json();
     assert_eq!(again["confirmed"], json!([]), "{again}");

@@ -77,7 +77,7 @@ fn a_stuck_attachment_delays_no_search_hold_or_erasure() {
     });
 
     let found = scene.run("lena", &["search", "memo"]).exits(DONE).json();
-    assert_eq!(found["found"][0]["id"], json!(id), "{found}");
+    assert_eq!(found["found"][0]["submission"], json!(id), "{found}");
     let hold = [
         "hold",
         "place",

@@ -45,7 +45,8 @@ fn the_scanners_vocabulary_keeps_its_paths() {
         report::{Encoding, Reason},
     };
     type Engine = std::sync::Arc<dyn Ocr>;
-    let _: (fn(Engine) -> Engine, fn(Engine, usize) -> Engine) = (ocr::cached, ocr::cached_within);
+    let _: fn(Engine) -> Engine = ocr::cached;
+    let _: fn(Engine, usize) -> Engine = ocr::cached_within;
     let _: Option<(ByteRange, Category, Channel, Finding, Location, Severity, Limits)> = None;
     let _: Option<(Gray, Line, LineWithWords, OcrError, Label, Name, RecognizerError)> = None;
     let _: Option<(&dyn Recognizer, &dyn Source, attestry_scrub::Finding)> = None;

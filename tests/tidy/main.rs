@@ -61,7 +61,8 @@ fn shipped(sources: &[Source]) -> impl Iterator<Item = &Source> {
         let path = source.path.as_str();
         let ships =
             path.starts_with("src/") || path.starts_with("crates/") && path.contains("/src/");
-        ships && !path.starts_with("crates/testing/") && !source::is_within(path, &tests_only)
+        let is_for_tests = path.starts_with("crates/testing/") || path.starts_with("crates/fuzz/");
+        ships && !is_for_tests && !source::is_within(path, &tests_only)
     })
 }
 

@@ -1,5 +1,7 @@
 //! Fuzz targets. `tests/run --deep fuzzing` runs them under libFuzzer, and the default tests mutate those in [`records`] blindly.
 
+#![forbid(unsafe_code)]
+
 mod documents;
 mod evidence;
 mod parts;

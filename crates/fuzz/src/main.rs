@@ -1,5 +1,6 @@
 //! Runs the target that `ATTESTRY_FUZZ_TARGET` names: under libFuzzer, or in an ordinary build on the files given as arguments.
 
+#![forbid(unsafe_code)]
 #![cfg_attr(fuzzing, no_main)]
 
 use std::sync::LazyLock;

@@ -4,6 +4,7 @@
 //! rule. Use `attestry-scrub`, which implements the sink and re-exports the stable part of this crate.
 
 #![forbid(unsafe_code)]
+#![deny(missing_docs)]
 
 #[doc(hidden)]
 pub mod block;

@@ -143,6 +143,9 @@ pub async fn next_step(
 ) -> Result<CaseStep, Failure> {
     let StepDecision { to, reason, statement, lines, evidence, ground } = next;
     let shown = client.case(case).await?.case;
+    if state_of(&shown)? == to {
+        return Err(Failure::usage(format!("the case already has the status {}", to.as_str())));
+    }
     Ok(CaseStep {
         case: SubmissionId(case),
         after: digest(&shown.after)?,

@@ -289,7 +289,11 @@ async fn found(
              legal hold misses any match in those files; attestry search lists them"
         ));
     }
-    super::search::show_failures(&all.reader_failures, output);
+    // A hold by keywords does not cover attachments.
+    for it in all.reader_failures.iter().filter(|it| it.kind != "attachment") {
+        let text = format!("{} in {} {} was not read: {}", it.path, it.kind, it.id, it.reason);
+        output.caution(attestry_terminal::plain(&text));
+    }
     if words.contains('"') {
         output.caution("quoted words match anywhere in a submission, not only as a phrase");
     }

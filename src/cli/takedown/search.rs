@@ -153,7 +153,7 @@ pub(super) async fn all_pages(
     Ok(all)
 }
 
-pub(super) fn show_failures(failures: &[ReaderFailureInfo], output: &Output) {
+fn show_failures(failures: &[ReaderFailureInfo], output: &Output) {
     if !failures.is_empty() {
         output.line("files that were not read (to try again: attestry reread ID):");
     }

@@ -30,6 +30,13 @@ pub fn parse_leftover(text: &str) -> Result<Leftover, String> {
     }))
 }
 
+/// The cases that wait for this consumer to confirm a deletion from a release.
+pub(super) async fn waiting_cases(client: &Client, release: Uuid) -> Result<Vec<Uuid>, Failure> {
+    let mut waiting = client.removals().await?;
+    waiting.retain(|it| it.asked.release == release && it.asked.confirmed_index.is_none());
+    Ok(waiting.into_iter().map(|it| it.case).collect())
+}
+
 /// What remains of the deleted files outside the release's directory.
 #[derive(Clone, Debug)]
 pub struct Leftovers {
@@ -58,14 +65,13 @@ impl Leftovers {
         is_unsigned: bool,
     ) -> Result<Vec<PurgeConfirmed>, Failure> {
         let (Self { copies, backups, derived }, (release, leaf)) = (self, folder.release());
-        let mut waiting = client.removals().await?;
-        waiting.retain(|it| it.asked.release == release && it.asked.confirmed_index.is_none());
+        let waiting = waiting_cases(client, release).await?;
         // A consumer who finds a copy later must be able to declare it.
         if waiting.is_empty() && !is_unsigned && !self.any_remains() {
             return Ok(Vec::new());
         }
         let case = match &waiting[..] {
-            [one] => Some(SubmissionId(one.case)),
+            [one] => Some(SubmissionId(*one)),
             _ => None,
         };
         let purged_at = now()?;

@@ -108,6 +108,10 @@ pub struct Purged {
     pub run_files: Vec<PathBuf>,
     /// The confirmations that this call signed.
     pub confirmed: Vec<Logged>,
+    /// Whether a deletion still needs a confirmation.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub is_unconfirmed: bool,
 }
 
 /// Deletes the recalled members of a release, and confirms that if [`Purge::leftovers`] is set.
@@ -164,14 +168,19 @@ async fn delete_and_confirm(
         removed,
         run_files,
         confirmed: Vec::new(),
+        is_unconfirmed: false,
     };
     progress.emit(Event::Purged(&purged));
     let deleted = ids(&purged.recalled);
     staging.require_none_beside(&deleted)?;
+    let is_unsigned = !purged.removed.is_empty() || staging.is_unsigned();
+    if request.leftovers.is_none() && !deleted.is_empty() {
+        purged.is_unconfirmed =
+            is_unsigned || !confirm::waiting_cases(client, folder.release().0).await?.is_empty();
+    }
     if let Some(leftovers) = request.leftovers.as_ref().filter(|_| !deleted.is_empty()) {
         progress.check()?;
         staging.require_removable_marker()?;
-        let is_unsigned = !purged.removed.is_empty() || staging.is_unsigned();
         for body in leftovers.confirmations(client, &folder, &deleted, is_unsigned).await? {
             let logged = request.signing.sign(client, body).await?;
             progress.emit(Event::Logged(&logged));

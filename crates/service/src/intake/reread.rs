@@ -41,9 +41,13 @@ impl IntakeService {
         caller: &KeyRecord,
         submission: Uuid,
     ) -> Result<Reread, ServiceError> {
-        self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
+        let (record, _) =
+            self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
         let files = self.failed_files(submission).await?;
-        let must_scan = self.has_failed_scan(submission).await?;
+        let must_scan = !record.withdrawn
+            && !record.ordered
+            && self.has_failed_scan(submission).await?
+            && self.has_files_to_scan(submission).await?;
         let reread = Reread { is_queued: must_scan || !files.is_empty(), files };
         if !reread.is_queued {
             return Ok(reread);

@@ -106,13 +106,11 @@ impl IntakeService {
         }
     }
 
-    /// Searches all files of the sides.
-    async fn search(
+    async fn files_of(
         &self,
         submission: Uuid,
         sides: &[ManifestCommitment],
-        is_new: bool,
-    ) -> Result<Report, ServiceError> {
+    ) -> Result<BTreeSet<(String, Hash)>, ServiceError> {
         // A file that both sides have under the same name is one.
         let mut files: BTreeSet<(String, Hash)> = BTreeSet::new();
         for side in sides {
@@ -123,6 +121,26 @@ impl IntakeService {
             let manifest = self.manifest_in_turn(submission, record.openings).await?;
             files.extend(manifest.files().iter().map(|file| (file.path.clone(), file.sha256)));
         }
+        Ok(files)
+    }
+
+    /// Whether it can be scanned again, which needs every file of its current version.
+    pub(super) async fn has_files_to_scan(&self, submission: Uuid) -> Result<bool, ServiceError> {
+        let about = self.kernel.statements_about(submission).await?;
+        let Some(matter) = matter(&about) else { return Ok(false) };
+        let files = self.files_of(submission, &matter.sides).await?;
+        let digests = Vec::from_iter(BTreeSet::from_iter(files.into_iter().map(|file| file.1)));
+        Ok(self.kernel.vault.stored(submission, &digests).await?.len() == digests.len())
+    }
+
+    /// Searches all files of the sides.
+    async fn search(
+        &self,
+        submission: Uuid,
+        sides: &[ManifestCommitment],
+        is_new: bool,
+    ) -> Result<Report, ServiceError> {
+        let files = self.files_of(submission, sides).await?;
         let reader = self.scan_reader(Lane::Background).await?.with_ocr(self.ocr_for(submission));
         let (names, files) = files.into_iter().unzip();
         let is_new = is_new && self.texts().is_some();

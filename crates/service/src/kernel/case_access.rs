@@ -44,13 +44,34 @@ impl Kernel {
         if !is_visiting
             || !key.roles.contains(Role::Legal)
             || !self.handles_cases_of(key, OPERATIONS)
-            || !(self.is_in_case_of_operations(submission.id).await?
-                || self.is_held_by_operations(submission.id).await?)
+            || !self.is_open_to_operations(submission.id).await?
         {
             return Ok(Cow::Borrowed(key));
         }
         let (program, roles) = (submission.program.clone(), Roles::new(vec![Role::Legal]));
         Ok(Cow::Owned(KeyRecord { program, roles, ..key.clone() }))
+    }
+
+    async fn is_open_to_operations(&self, id: Uuid) -> Result<bool, ServiceError> {
+        Ok(self.is_in_case_of_operations(id).await? || self.is_held_by_operations(id).await?)
+    }
+
+    /// The same rule for a portal draft, which a hold can cover before it is a submission.
+    pub(crate) async fn is_draft_open_to_operations(
+        &self,
+        draft: Uuid,
+    ) -> Result<bool, ServiceError> {
+        let legal = self.ledger.legal();
+        if let Some((coverage, inventory)) = legal.coverage().zip(legal.inventory()) {
+            for hold in coverage.listing_holds().await? {
+                if hold.program == OPERATIONS
+                    && inventory.drafts_under(hold.id).await?.contains(&draft)
+                {
+                    return Ok(true);
+                }
+            }
+        }
+        self.is_open_to_operations(draft).await
     }
 
     async fn is_in_case_of_operations(&self, submission: Uuid) -> Result<bool, ServiceError> {

@@ -153,6 +153,19 @@ impl LegalService {
         }
     }
 
+    /// Whether the officer may also read its title and the names of its files. Officers of `operations` find every draft, but
+    /// read only those of their cases and holds.
+    pub(super) async fn may_read_item(
+        &self,
+        officer: &KeyRecord,
+        item: &ItemRecord,
+    ) -> Result<bool, ServiceError> {
+        let is_visiting =
+            item.kind == ItemKind::Draft && !self.kernel.handles_cases_of(officer, &item.program);
+        Ok(self.may_see_item(officer, item).await?
+            && (!is_visiting || self.kernel.is_draft_open_to_operations(item.id).await?))
+    }
+
     /// The items that have files and that the officer may see, oldest first.
     pub(crate) async fn items(
         &self,

@@ -45,7 +45,7 @@ impl LegalService {
             let (kind, id, owner) = (record.kind, record.id, record.vault_id);
             if listed < UNREAD_LISTED
                 && self.intake.has_failures(owner).await?
-                && self.may_see_item(officer, &record).await?
+                && self.may_read_item(officer, &record).await?
             {
                 let files = self.open_item(record).await?.files;
                 found.push((Some(kind), id, owner, self.intake.failed_among(owner, files).await?));
@@ -77,7 +77,7 @@ impl LegalService {
         let Some(record) = self.item_records().await?.into_iter().find(|it| it.id == id) else {
             return Err(unknown);
         };
-        if !self.may_see_item(caller, &record).await? {
+        if !self.may_read_item(caller, &record).await? {
             return Err(unknown);
         }
         let item = self.open_item(record).await?;

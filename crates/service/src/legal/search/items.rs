@@ -51,7 +51,7 @@ pub struct FoundItem {
     pub record: ItemRecord,
     /// The title of a draft.
     pub title: Option<String>,
-    /// The paths of its files.
+    /// The paths of its files. Like the title, they are only for officers who may read it.
     pub paths: Vec<String>,
 }
 
@@ -295,8 +295,12 @@ impl LegalService {
             let is_gone = item.files.is_empty() && item.title.is_none();
             if !is_gone && self.item_has(&item, excerpt.as_ref(), example).await? {
                 answer.total += 1;
-                let paths = item.files.into_iter().map(|file| file.path).collect();
-                answer.found.push(FoundItem { record: item.record, title: item.title, paths });
+                let mut found = FoundItem { record: item.record, title: None, paths: Vec::new() };
+                if self.may_read_item(officer, record).await? {
+                    found.title = item.title;
+                    found.paths.extend(item.files.into_iter().map(|file| file.path));
+                }
+                answer.found.push(found);
             }
         }
         answer.found.truncate(FOUND_MAX);
