@@ -455,7 +455,6 @@ fn load_policies(identity: &Identity) -> Result<Arc<Policies>, StartError> {
 fn read_policies(folder: &Path) -> Result<Policies, String> {
     let files = assets::read_folder(folder).map_err(|error| error.to_string())?;
     let policies = Policies::load(files).map_err(|error| error.to_string())?;
-    // Built-in scan rules are checked on first use.
     if policies.has_scan_rules() {
         policies.scan_rules().map_err(|error| error.to_string())?;
     }

@@ -59,7 +59,7 @@ struct Report {
     /// Until the last submission is decided.
     seconds: f64,
     submissions_per_second: f64,
-    /// Without the OCR engine's processes.
+    /// Without the workers and the OCR engine.
     service_processor_ms_per_submission: Option<f64>,
     memory_peak_bytes: Option<u64>,
     machine: Machine,
@@ -82,7 +82,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     output.row("all decided, s", report.seconds, 1);
     output.row("cleared", report.cleared, 0);
     if let Some(milliseconds) = report.service_processor_ms_per_submission {
-        output.row("service CPU time without OCR, ms each", milliseconds, 0);
+        output.row("service CPU time without workers, ms each", milliseconds, 0);
     }
     if let Some(bytes) = report.memory_peak_bytes {
         output.row("service peak memory, MiB", bytes >> 20, 0);

@@ -29,7 +29,9 @@ pub fn load_scan_rules(files: &[PolicyFileBytes]) -> Result<RuleSet, RuleError> 
     if let Some((_, rules)) = last.as_ref().filter(|(known, _)| *known == digest) {
         return Ok(rules.clone());
     }
-    let rules = RuleSet::load(&named)?;
+    // Checking compiles every pattern, which takes more memory than the few that are ever used.
+    RuleSet::load(&named)?;
+    let rules = RuleSet::load_trusted(&named)?;
     *last = Some((digest, rules.clone()));
     Ok(rules)
 }

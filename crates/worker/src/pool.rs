@@ -4,6 +4,7 @@ mod conversation;
 
 use std::{
     path::PathBuf,
+    pin::pin,
     sync::{
         Mutex, MutexGuard, PoisonError,
         atomic::{AtomicU64, Ordering},
@@ -20,6 +21,10 @@ use crate::{Error, Failure, Job, Lane, child, process::Worker, wire::Task};
 
 /// An idle worker ends after this time, and with it whatever its memory still holds.
 const IDLE_MAX: Duration = Duration::from_secs(120);
+
+/// Short jobs in the background take turns in as many workers as there are cores, because each new worker compiles the rules
+/// again. A job that runs longer than this no longer counts.
+const SHORT_JOB: Duration = Duration::from_millis(500);
 
 /// Where workers run, and within which limits.
 #[derive(Clone, Debug)]
@@ -46,6 +51,7 @@ pub struct Workers {
     generation: AtomicU64,
     /// In the order of [`Lane`].
     shares: [Semaphore; 4],
+    cores: Semaphore,
 }
 
 /// Takes a result's parts, and returns whether they are valid.
@@ -57,7 +63,13 @@ impl Workers {
         let cores = child::threads().max(2);
         // Enough that a long job in each scan and each read for the index leaves room for the others.
         let shares = [2 * cores + 4, cores + 4, 4, 1].map(Semaphore::new);
-        Self { settings, idle: Mutex::default(), generation: AtomicU64::new(0), shares }
+        Self {
+            settings,
+            idle: Mutex::default(),
+            generation: AtomicU64::new(0),
+            shares,
+            cores: Semaphore::new(cores),
+        }
     }
 
     fn idle(&self) -> MutexGuard<'_, Vec<Worker>> {
@@ -99,14 +111,23 @@ impl Workers {
     ) -> BoxFuture<'a, Result<(), Error>> {
         Box::pin(async move {
             let _share = self.shares[job.lane as usize].acquire().await;
-            match self.attempt(job, task, true, accept).await {
-                // The worker may have been killed, or worn by earlier files.
-                Err(Error::Failed(failure)) => {
-                    tracing::warn!(%failure, "a worker failed; trying its job once more in a new one");
-                    self.attempt(job, task, false, accept).await
+            let mut attempts = pin!(async {
+                match self.attempt(job, task, true, accept).await {
+                    // The worker may have been killed, or worn by earlier files.
+                    Err(Error::Failed(failure)) => {
+                        tracing::warn!(%failure, "a worker failed; trying its job once more in a new one");
+                        self.attempt(job, task, false, accept).await
+                    }
+                    result => result,
                 }
-                result => result,
+            });
+            if job.lane == Lane::Background {
+                let _core = self.cores.acquire().await;
+                if let Ok(result) = tokio::time::timeout(SHORT_JOB, &mut attempts).await {
+                    return result;
+                }
             }
+            attempts.await
         })
     }
 

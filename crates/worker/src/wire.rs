@@ -204,7 +204,9 @@ pub(crate) async fn read_message(
     for _ in 0..count {
         let length = u64::from(from.read_u32().await?);
         room = room.checked_sub(length).ok_or(io::ErrorKind::FileTooLarge)?;
-        let mut part = Vec::with_capacity(length.min(PIECE_BYTES) as usize);
+        // Pages that are never written take no memory.
+        let mut part = Vec::new();
+        part.try_reserve_exact(length as usize).map_err(|_| io::ErrorKind::FileTooLarge)?;
         if from.take(length).read_to_end(&mut part).await? as u64 != length {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }

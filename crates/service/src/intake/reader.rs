@@ -160,7 +160,7 @@ impl IntakeService {
     /// A reader with the scanner rules in force.
     pub(crate) async fn scan_reader(&self, lane: Lane) -> Result<Reader, ServiceError> {
         let policies = self.kernel.policies();
-        // The first call tests every example of every rule.
+        // The first call parses the rules, and may test every example.
         let load = move || {
             Ok(Reader::new(
                 Arc::clone(&policies),

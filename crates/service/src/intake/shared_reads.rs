@@ -57,6 +57,15 @@ impl SharedReads {
         self.0.lock().retain(|_, entry| entry.since.elapsed() < KEPT_FOR);
     }
 
+    /// The text of a file whose scan has ended before the index came to it.
+    pub(super) fn take_text(&self, submission: Uuid, file: Hash) -> Option<FileText> {
+        let is_read = |key: &Key, entry: &mut Entry| {
+            (key.0, key.1) == (submission, file) && entry.read.initialized()
+        };
+        let (_, entry) = self.0.lock().extract_if(is_read).next()?;
+        Some(entry.read.get()?.as_ref().ok()?.text.clone())
+    }
+
     /// The second caller takes the entry away.
     fn join(&self, key: &Key) -> Arc<OnceCell<Attempted<Arc<Both>>>> {
         let mut entries = self.0.lock();

@@ -201,12 +201,15 @@ impl IntakeService {
                 text.unread += 1;
                 continue;
             }
-            let read = match &for_both {
-                Some(reader) => {
+            let kept =
+                for_both.is_none().then(|| self.shared_reads.take_text(submission, file.sha256));
+            let read = match (kept.flatten(), &for_both) {
+                (Some(text), _) => Ok(Some(text)),
+                (None, Some(reader)) => {
                     let both = self.read_both(reader, submission, (&file.path, file.sha256)).await;
                     both.map(|both| both.ok().map(|both| both.text.clone()))
                 }
-                None => {
+                (None, None) => {
                     self.with_transcript(submission, &file, reader, FileText::of).await.map(Some)
                 }
             };

@@ -17,12 +17,18 @@ pub(crate) fn words(text: &str) -> Vec<String> {
 
 /// Visits the same words in the order of the text.
 pub(super) fn each_word(text: &str, mut visit: impl FnMut(&str)) {
-    let plain: String = if text.is_ascii() {
-        text.to_ascii_lowercase()
-    } else {
-        let letters = text.nfkd().filter(|letter| !is_combining_mark(*letter));
-        letters.flat_map(char::to_lowercase).collect()
-    };
+    let (mut plain, mut rest) = (String::with_capacity(text.len()), text);
+    while !rest.is_empty() {
+        let run =
+            |text: &str, is_ascii| text.bytes().take_while(|it| it.is_ascii() == is_ascii).count();
+        let (ascii, after) = rest.split_at(run(rest, true));
+        let (other, after) = after.split_at(run(after, false));
+        plain.push_str(ascii);
+        let letters = other.nfkd().filter(|letter| !is_combining_mark(*letter));
+        plain.extend(letters.flat_map(char::to_lowercase));
+        rest = after;
+    }
+    plain.make_ascii_lowercase();
     for run in plain.split(|letter: char| !letter.is_alphanumeric()) {
         if run.is_ascii() {
             if LETTERS.contains(&run.len()) {

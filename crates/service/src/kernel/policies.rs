@@ -78,6 +78,8 @@ pub struct Policies {
     takedown: Option<takedown::Rules>,
     /// `None` in a bundle without them: then nobody is written to.
     letters: Option<Letters>,
+    /// Whether it is the built-in bundle, whose rules the tests have checked.
+    is_trusted: bool,
     /// Read when they are first asked for: checking them takes longer than the rest.
     scan_rules: OnceLock<Result<RuleSet, RuleError>>,
     reading_rules: OnceLock<Result<RuleSet, RuleError>>,
@@ -134,6 +136,7 @@ impl Policies {
             files,
             takedown,
             letters,
+            is_trusted,
             scan_rules: OnceLock::new(),
             reading_rules: OnceLock::new(),
         })
@@ -179,7 +182,11 @@ impl Policies {
     /// # Errors
     /// [`RuleError`], with the file and rule of the first fault.
     pub fn scan_rules(&self) -> Result<&RuleSet, PoliciesError> {
-        let read = self.scan_rules.get_or_init(|| load_scan_rules(&self.files));
+        let load = || match self.is_trusted {
+            true => RuleSet::load_trusted(&self.scan_files()),
+            false => load_scan_rules(&self.files),
+        };
+        let read = self.scan_rules.get_or_init(load);
         read.as_ref().map_err(|error| PoliciesError::Scan(error.clone()))
     }
 

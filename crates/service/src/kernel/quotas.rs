@@ -19,6 +19,7 @@ use super::{
     Kernel,
     authorize::{Action, Refusal},
     limiter::WAIT_MAX,
+    precedence::Precedence,
 };
 use crate::ServiceError;
 
@@ -126,6 +127,7 @@ pub(crate) struct Meters {
     limits: RwLock<(Quotas, Option<Arc<DefaultKeyedRateLimiter<Holder>>>)>,
     pub(crate) holders: Mutex<LruCache<Thumbprint, Holder>>,
     in_flight: Mutex<HashMap<Holder, Places>>,
+    precedence: Precedence,
     /// Stored bytes, and when the ledger was asked.
     usage: Mutex<LruCache<Holder, (u64, i64)>>,
 }
@@ -136,7 +138,13 @@ impl Meters {
         holders.resize(HOLDERS_KEPT);
         usage.resize(HOLDERS_KEPT);
         let (holders, usage) = (Mutex::new(holders), Mutex::new(usage));
-        Self { limits: RwLock::default(), holders, in_flight: Mutex::default(), usage }
+        Self {
+            limits: RwLock::default(),
+            holders,
+            in_flight: Mutex::default(),
+            precedence: Precedence::new(),
+            usage,
+        }
     }
 }
 
@@ -166,12 +174,18 @@ impl Kernel {
         let (Some(limiter), Some(rate)) = (limiter, quotas.requests_per_second) else {
             return Ok(());
         };
-        let Err(until) = limiter.check_key(&holder) else { return Ok(()) };
-        if until.wait_time_from(limiter.clock().now()) <= THROTTLE_MAX
-            && tokio::time::timeout(THROTTLE_MAX * 2, limiter.until_key_ready(&holder))
-                .await
-                .is_ok()
-        {
+        let is_admitted = match limiter.check_key(&holder) {
+            Ok(()) => true,
+            Err(until) => {
+                self.meters.precedence.note_throttled(holder, Instant::now());
+                until.wait_time_from(limiter.clock().now()) <= THROTTLE_MAX
+                    && tokio::time::timeout(THROTTLE_MAX * 2, limiter.until_key_ready(&holder))
+                        .await
+                        .is_ok()
+            }
+        };
+        if is_admitted {
+            self.meters.precedence.wait_for_turn(holder).await;
             return Ok(());
         }
         let says = format!(
