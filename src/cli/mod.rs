@@ -140,7 +140,7 @@ enum Command {
     Review(review::Arguments),
     /// Request clearance decisions for a submission.
     Clear(review::ClearArguments),
-    /// Have the service read again the files of a submission on which its reader failed.
+    /// Retry the files that the service failed to read.
     Reread(reread::Arguments),
     /// List or waive the flags that block clearance.
     Waive(flags::Arguments),

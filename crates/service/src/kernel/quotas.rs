@@ -244,10 +244,15 @@ impl Kernel {
             *used += bytes;
             return Ok(());
         }
+        let asked = Instant::now();
         let used = stored.await?;
         if used.saturating_add(bytes) <= limit {
             usage().put(holder, (used + bytes, now));
             return Ok(());
+        }
+        // Each refusal counts anew, which is as costly as a large read for someone with many submissions.
+        if asked.elapsed() > COSTLY_FROM {
+            tokio::time::sleep((asked.elapsed() * REST_FACTOR).min(REST_MAX)).await;
         }
         #[expect(clippy::cast_precision_loss, reason = "only shown")]
         let mib = |bytes: u64| bytes as f64 / f64::from(1 << 20);
