@@ -160,7 +160,7 @@ async fn erased_bytes_stay_out_of_releases_whatever_was_waived_before() {
 }
 
 /// These runs of distinct words, without every `nth`.
-fn text(runs: &[std::ops::Range<u32>], nth: u32) -> Vec<u8> {
+pub fn text(runs: &[std::ops::Range<u32>], nth: u32) -> Vec<u8> {
     let words = runs.iter().cloned().flatten().filter(|word| (word + 1) % nth != 0);
     words.map(|word| format!("word{word} ")).collect::<String>().into_bytes()
 }

@@ -76,7 +76,7 @@ impl<'a> Portal<'a> {
         id
     }
 
-    async fn erase(&self, id: Uuid) -> Answer {
+    pub async fn erase(&self, id: Uuid) -> Answer {
         self.send(self.server.delete(format!("/api/v1/drafts/{id}"))).await
     }
 
@@ -235,11 +235,10 @@ async fn operations_finds_every_draft_but_reads_only_what_it_holds() {
     assert_eq!(found(&scene.first).await, readable);
     assert_eq!(found(&visitor).await, json!([null, []]));
     let reread = || server.post(format!("/api/v1/rereads/{id}")).json(&json!({})).by(&visitor);
-    reread().send().await.status(404);
+    assert_eq!(reread().send().await.status(200).json()["files"], json!([]));
     let placed = hold_in(server, (&visitor, "operations"), (matter_id(), hold_on(&[id])), &[]);
     server.send(&placed, &visitor).await.status(201);
     assert_eq!(found(&visitor).await, readable);
-    reread().send().await.status(200);
 }
 
 #[tokio::test]

@@ -2,15 +2,22 @@
 
 use attestry_proof::{
     hash::Hash,
-    payload::{Payload, scan::Scan},
+    payload::{
+        Payload,
+        hold::{HeldByQuery, HoldScope},
+        scan::Scan,
+    },
 };
 use serde_json::{Value, json};
 
 use crate::{
     api::{
+        duplicates::text,
+        flags::Office,
+        portal::Portal,
         sessions::sign_in,
-        support::{Member, Server, Work, fsck, review},
-        takedown::{Scene, notice},
+        support::{Files, Member, Server, Step, Work, fsck, hold, review},
+        takedown::{Scene, matter_id, notice},
     },
     support::{TIMEOUT, worker::TestWorker},
 };
@@ -190,4 +197,128 @@ async fn nothing_is_queued_once_the_failed_files_are_erased() {
     let reread = server.post(format!("/api/v1/rereads/{}", work.id)).json(&json!({}));
     let answer = reread.by(&scene.first).send().await.status(200).json();
     assert_eq!(answer, json!({ "queued": false, "files": [] }));
+}
+
+/// A submission on which the reader has failed, with this deliverable.
+async fn failed_work(scene: &Scene, deliverable: &[u8]) -> Work {
+    let (server, owner) = (&scene.server, &scene.owner);
+    let sides: [Files<'_>; 2] = [&[("a.txt", b"Please write it.")], &[("b.txt", deliverable)]];
+    let work = Work::with_files(server, owner, sides).await.unwrap();
+    work.attest(server, owner).await;
+    server.service.scan_due().await.unwrap();
+    let is_named = async || named(server, &scene.first).await.is_array().then_some(());
+    server.until("the failure", is_named).await;
+    work
+}
+
+async fn hold_by(scene: &Scene, words: &str) {
+    let found = HeldByQuery { query: words.parse().unwrap(), submissions: vec![] };
+    let placed = hold(&scene.server, &scene.first, matter_id(), HoldScope::Query(found));
+    scene.server.send(&placed, &scene.first).await.status(201);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failed_file_is_read_before_its_erasure_so_that_edited_copies_are_flagged() {
+    let program = TestWorker::new("abort");
+    let office = Office::on(Server::with_workers(program.settings(TIMEOUT)).await).await;
+    let scene = &office.scene;
+    let report = |nth| text(&[0..500, 1_000..1_500], nth);
+    let erased = failed_work(scene, &report(u32::MAX)).await;
+    program.turn("real");
+    scene.reaches(scene.objected(&erased).await, "closed").await;
+
+    let edited = report(17);
+    let sides: [Files<'_>; 2] = [&[("a.txt", b"Please write it.")], &[("c.txt", &edited)]];
+    let copy = Work::with_files(&scene.server, &scene.owner, sides).await.unwrap();
+    copy.attest(&scene.server, &scene.owner).await;
+    office.accept(&copy, &scene.owner).await;
+    assert_eq!(office.blocking(&copy).await, ["erased-content"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failed_file_is_read_before_it_is_destroyed_under_a_keyword_hold() {
+    let program = TestWorker::new("abort");
+    let scene = Scene::on(Server::with_workers(program.settings(TIMEOUT)).await).await;
+    let server = &scene.server;
+    let work = failed_work(&scene, MEMO).await;
+    let portal = Portal::new(server, "acme", &["create", "erase"]).await;
+    let draft = portal.prepare("Quillfeather", "owner@example.org").await;
+    let has_failed = async || {
+        named(server, &scene.first).await.to_string().contains(&draft.to_string()).then_some(())
+    };
+    server.until("the draft's failure", has_failed).await;
+    let case = scene.decided_against(&[work.id.to_string()]).await;
+    hold_by(&scene, "lease OR Quillfeather").await;
+
+    // An officer of operations can ask for another attempt, but does not learn the files.
+    let visitor = server.person_in("operations", &["legal"], "op@example.org").await;
+    let reread = server.post(format!("/api/v1/rereads/{draft}")).json(&json!({})).by(&visitor);
+    assert_eq!(reread.send().await.status(200).json(), json!({ "queued": true, "files": [] }));
+    server.until("the draft's failure", has_failed).await;
+
+    program.turn("real");
+    portal.erase(draft).await.status(409);
+    let step = Step::new("remediating", "erasure-approved");
+    let refused = server.try_step(&scene.first, case, &step).await;
+    assert!(refused.json().to_string().contains("hold"), "{}", refused.json());
+    assert_eq!(scene.state(case).await, "upheld");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_file_that_fails_again_is_still_erased_under_a_keyword_hold() {
+    let program = TestWorker::new("abort");
+    let scene = Scene::on(Server::with_workers(program.settings(TIMEOUT)).await).await;
+    let work = failed_work(&scene, MEMO).await;
+    hold_by(&scene, "lease").await;
+    scene.reaches(scene.objected(&work).await, "closed").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_read_that_hangs_delays_no_erasure_of_other_work() {
+    let program = TestWorker::new("real");
+    let office = Office::on(Server::with_workers(program.settings(TIMEOUT * 10)).await).await;
+    let (scene, report) = (&office.scene, text(&[0..500, 1_000..1_500], u32::MAX));
+    let (server, owner) = (&scene.server, &scene.owner);
+    let submit = async |file: &[u8]| {
+        let sides: [Files<'_>; 2] = [&[("a.txt", b"Please write it.")], &[("b.txt", file)]];
+        let work = Work::with_files(server, owner, sides).await.unwrap();
+        work.attest(server, owner).await;
+        work
+    };
+    let (first, second) =
+        (submit(&report).await, submit(&text(&[5_000..5_500, 6_000..6_500], 9)).await);
+    let case = scene.decided_against(&[second.id.to_string()]).await;
+    // An erasure ends the idle workers, so the next read gets one that hangs.
+    scene.reaches(scene.objected(&first).await, "closed").await;
+    program.turn("hang");
+    let starts = program.starts();
+    submit(MEMO).await;
+    let is_read = async || {
+        search(server, &scene.first).await;
+        (program.starts() > starts).then_some(())
+    };
+    server.until("a worker", is_read).await;
+    server.step(&scene.first, case, &Step::new("remediating", "erasure-approved")).await;
+    scene.reaches(case, "closed").await;
+}
+
+#[tokio::test]
+async fn a_programs_officer_searches_the_attachments_of_the_notices_that_they_handle() {
+    let scene = Scene::new().await;
+    let server = &scene.server;
+    Work::attested(server, &scene.owner).await;
+    let stranger = server.person_in("main", &["legal"], "far@example.org").await;
+    let sent = server.post("/api/v1/notices").json(&notice(server, "dsa-notice")).send().await;
+    let sent = sent.status(201).json();
+    server.service.catch_up().await.unwrap();
+    let path = sent["link"].as_str().unwrap().strip_prefix(&server.url).unwrap();
+    server.post(format!("{path}/files?name=letter.txt")).body(MEMO).send().await.status(201);
+    let found = async |officer: &Member| {
+        let body = json!({ "search": { "words": "lease" } });
+        let searched = server.post("/api/v1/searches/content?purpose=legal").json(&body);
+        searched.by(officer).send().await.status(200).json()["other"].take()
+    };
+    let is_found = async || (found(&scene.first).await["total"] == 1).then_some(());
+    server.until("the index", is_found).await;
+    assert_eq!(found(&stranger).await, json!({ "found": [], "total": 0, "unread": 0 }));
 }

@@ -38,3 +38,24 @@ fn a_lost_result_is_a_failure_and_comes_again() {
         into_a_full_disk(command);
     }
 }
+
+#[test]
+fn a_token_that_cannot_be_saved_does_not_replace_the_working_one() {
+    let scene = Scene::new();
+    let create = |file: &str| {
+        scene.run("admin", &["service-account", "create", "acme", "--token-file", &scene.at(file)])
+    };
+    create("token").exits(DONE);
+    let token = std::fs::read_to_string(scene.path("token")).unwrap();
+    for file in ["token/inside-a-file", "."] {
+        create(file).exits(USAGE);
+    }
+    let drafts = reqwest::Client::builder()
+        .no_proxy()
+        .build()
+        .unwrap()
+        .get(format!("{}/api/v1/drafts", scene.url()));
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let answer = runtime.block_on(async { drafts.bearer_auth(token.trim()).send().await });
+    assert_eq!(answer.unwrap().status(), 200);
+}

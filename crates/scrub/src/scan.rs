@@ -245,7 +245,11 @@ const fn past_limits(site: &Site, kind: Kind) -> Option<(&'static str, &'static 
     };
     match kind {
         Zip | Tar | Gzip | Bzip2 | Xz | Zstd | SevenZip | Rar => None,
-        Unknown if site.depth > 1 => None,
+        // An entry of an archive, an attachment or an image in a document: it was not opened, so its kind is unknown.
+        Unknown if site.depth > 1 => Some((
+            "Content inside this file exceeds the size limits (not scanned)",
+            "Remove that content or make it smaller, or leave the file out.",
+        )),
         Png | Jpeg | Gif | Tiff | Webp | Heic | Bmp => {
             Some(("Image exceeds the size limits (not scanned)", "Scale it down, or leave it out."))
         }

@@ -122,6 +122,8 @@ fn an_oversized_image_is_not_called_an_archive() {
         finding.why.starts_with("Image") && finding.what.starts_with("Scale it down"),
         "{finding:?}"
     );
+    let report = scanner().scan("huge-image.pdf", &generated("huge-image.pdf"));
+    assert!(of(&report, "file.bomb")[0].why.starts_with("Content inside this file"));
     let report = scanner().scan("deep.gz", &generated("deep.gz"));
     assert!(of(&report, "file.bomb")[0].why.starts_with("Archive"));
 }

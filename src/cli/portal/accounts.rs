@@ -1,6 +1,10 @@
 //! `attestry service-account`: the credentials with which a portal prepares drafts.
 
-use std::{path::PathBuf, process::ExitCode};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::ExitCode,
+};
 
 use attestry_api::portal::{ServiceAccountInfo, ServiceAccountRequest};
 use reqwest::Method;
@@ -111,7 +115,8 @@ fn create(arguments: &CreateArguments, output: &Output) -> Result<(), Failure> {
     let CreateArguments { account: Named { name, within }, scopes, webhook, token_file } =
         arguments;
     let request = ServiceAccountRequest { scopes: scopes.clone(), webhook_url: webhook.clone() };
-
+    // The request ends the account's earlier token, so the new one must have a place first.
+    token_file.as_deref().map(require_writable).transpose()?;
     let mut account: ServiceAccountInfo = block_on(async {
         let (client, path) = within.connect().await?;
         client.send_json(Method::PUT, &format!("{path}/{name}"), &request).await
@@ -119,7 +124,11 @@ fn create(arguments: &CreateArguments, output: &Output) -> Result<(), Failure> {
     output.good(format_args!("service account {name} may: {}", account.scopes.join(", ")));
     if let Some(file) = token_file {
         let token = account.token.take().unwrap_or_default();
-        attestry_client::write(file, format!("{token}\n").as_bytes())?;
+        attestry_client::write(file, format!("{token}\n").as_bytes()).map_err(|error| {
+            Failure::usage(format!(
+                "{error}; the new token is lost, and any earlier one has stopped working, so run this command again"
+            ))
+        })?;
         output.line(format_args!("  token           in {}", file.display()));
     } else {
         output.line(format_args!("  token           {}", account.token.as_deref().unwrap_or("")));
@@ -132,4 +141,15 @@ fn create(arguments: &CreateArguments, output: &Output) -> Result<(), Failure> {
     );
     output.json(&account);
     Ok(())
+}
+
+/// Leaves an existing file as it is.
+fn require_writable(file: &Path) -> Result<(), Failure> {
+    let checked = if file.exists() {
+        fs::File::options().append(true).open(file).map(drop)
+    } else {
+        attestry_client::write(file, b"")?;
+        fs::remove_file(file)
+    };
+    checked.map_err(|error| Failure::usage(format!("{}: {error}", file.display())))
 }

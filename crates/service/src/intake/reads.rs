@@ -139,14 +139,39 @@ impl IntakeService {
         Ok(texts.count_due().await?)
     }
 
-    /// Returns once the index has the text of every file that is logged now, however long that takes.
-    pub(crate) async fn complete_texts(&self) -> Result<(), ServiceError> {
+    /// Returns once the index has the text of every file that is logged now, for the erasure of a submission. A slow
+    /// read of another counts only if that one is cleared: the rest are compared with the bans when they are decided.
+    pub(crate) async fn complete_texts(&self, erasing: Uuid) -> Result<(), ServiceError> {
         self.catch_up().await?;
-        self.read_all_texts().await
+        let Some(texts) = self.texts() else { return Ok(()) };
+        let due = texts.due(u32::MAX).await?.into_iter().map(|due| due.submission);
+        let mut needed = HashSet::new();
+        for slow in self.index_unless_slow(due.collect()).await? {
+            let record = self.kernel.ledger.submission(slow).await?;
+            if slow == erasing || record.is_some_and(|it| !it.cleared.is_empty()) {
+                needed.insert(slow);
+            }
+        }
+        Box::pin(self.read_needed(texts, needed, None)).await
     }
 
-    /// The same for a limited time; returns whether the index is complete. For a decision about one submission, slow
-    /// reads of others do not count.
+    /// Reads those of these submissions that are due. Returns the slow ones, whose reads go on.
+    pub(crate) async fn index_unless_slow(
+        &self,
+        mut submissions: HashSet<Uuid>,
+    ) -> Result<HashSet<Uuid>, ServiceError> {
+        let Some(texts) = self.texts().filter(|_| !submissions.is_empty()) else {
+            return Ok(HashSet::new());
+        };
+        Box::pin(self.read_needed(texts, submissions.clone(), Some(Uuid::nil()))).await?;
+        let due: HashSet<Uuid> =
+            texts.due(u32::MAX).await?.iter().map(|it| it.submission).collect();
+        submissions.retain(|id| due.contains(id));
+        Ok(submissions)
+    }
+
+    /// Waits for the text of every logged file for a limited time; returns whether the index is complete. For a
+    /// decision about one submission, slow reads of others do not count.
     pub(crate) async fn await_texts(&self, deciding: Option<Uuid>) -> Result<bool, ServiceError> {
         let Some(texts) = self.texts() else { return Ok(true) };
         self.catch_up().await?;

@@ -4,7 +4,10 @@ use std::collections::HashMap;
 
 use attestry_proof::hash::Hash;
 use attestry_scrub::report::READER_FAILED;
-use attestry_store::ledger::KeyRecord;
+use attestry_store::{
+    ledger::{KeyRecord, SubmissionRecord},
+    legal::search::Term,
+};
 use attestry_vault::VaultError;
 use attestry_worker::Failure;
 use uuid::Uuid;
@@ -36,13 +39,8 @@ pub struct Reread {
 
 impl IntakeService {
     /// Forgets the reader's failures on a submission, and indexes and scans it again in the background.
-    pub(crate) async fn reread(
-        &self,
-        caller: &KeyRecord,
-        submission: Uuid,
-    ) -> Result<Reread, ServiceError> {
-        let (record, _) =
-            self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
+    pub(crate) async fn reread(&self, record: &SubmissionRecord) -> Result<Reread, ServiceError> {
+        let submission = record.id;
         let files = self.failed_files(submission).await?;
         let must_scan = !record.withdrawn
             && !record.ordered
@@ -52,12 +50,12 @@ impl IntakeService {
         if !reread.is_queued {
             return Ok(reread);
         }
-        // Each can keep a worker busy for minutes.
-        let turn = self.rereads.acquire().await.ok_or(ServiceError::Busy)?;
-        self.forget_reads(&[submission]).await?;
-        if let Some(texts) = self.texts() {
-            texts.note_due(submission).await?;
+        // Each scan can keep a worker busy for minutes.
+        let mut turn = None;
+        if must_scan {
+            turn = Some(self.rereads.acquire().await.ok_or(ServiceError::Busy)?);
         }
+        self.index_again(submission).await?;
         if let Some(this) = self.this.upgrade().filter(|_| must_scan) {
             self.spawn(async move {
                 let _turn = turn;
@@ -79,6 +77,19 @@ impl IntakeService {
             });
         }
         Ok(reread)
+    }
+
+    /// Forgets the reader's failures on a submission, and queues its files for the index.
+    pub(crate) async fn index_again(&self, submission: Uuid) -> Result<(), ServiceError> {
+        self.forget_reads(&[submission]).await?;
+        let Some(texts) = self.texts() else { return Ok(()) };
+        Ok(texts.note_due(submission).await?)
+    }
+
+    /// Every file on which the reader failed, with the ID that it is stored under.
+    pub(crate) async fn all_failed(&self) -> Result<Vec<(Uuid, Term)>, ServiceError> {
+        let Some(attempts) = self.attempts() else { return Ok(Vec::new()) };
+        Ok(attempts.all_failed().await?)
     }
 
     /// The failed files of a submission, or none if the caller may not read it. The caller's access is not logged here.

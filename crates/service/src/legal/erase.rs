@@ -6,7 +6,7 @@
 //! key-encryption keys are destroyed. Only then is it `erased`. Each step can be done again after a crash.
 
 use std::{
-    collections::{BTreeSet, HashSet},
+    collections::{BTreeMap, BTreeSet, HashSet},
     time::Duration,
 };
 
@@ -116,6 +116,7 @@ impl LegalService {
             };
             let mut due = self.kernel.destroyer().not_held(due).await?;
             if due.iter().any(|order| !order.journalled) {
+                due = Box::pin(self.without_slow_reads(due)).await?;
                 self.hold_matching_drafts().await?;
                 due = self.kernel.destroyer().not_held(due).await?;
             }
@@ -126,6 +127,25 @@ impl LegalService {
             }
             done += erased;
         }
+    }
+
+    /// Leaves for a later round the orders whose files are still being read, so that the others do not wait for them.
+    async fn without_slow_reads(
+        &self,
+        mut orders: Vec<ErasureRecord>,
+    ) -> Result<Vec<ErasureRecord>, ServiceError> {
+        let mut by_case: BTreeMap<Uuid, Vec<Uuid>> = BTreeMap::new();
+        for order in orders.iter().filter(|it| !it.journalled && !is_own_id(it.target.submission)) {
+            by_case.entry(order.case).or_default().push(order.target.submission);
+        }
+        for (case, submissions) in &by_case {
+            if self.clearance.is_objection(*case).await? {
+                self.retry_before_destruction(submissions).await?;
+            }
+        }
+        let slow = self.intake.index_unless_slow(by_case.into_values().flatten().collect()).await?;
+        orders.retain(|it| it.journalled || !slow.contains(&it.target.submission));
+        Ok(orders)
     }
 
     async fn erase(&self, orders: &[ErasureRecord]) -> Result<u64, ServiceError> {

@@ -154,7 +154,8 @@ impl LegalService {
     }
 
     /// Puts every matching draft, and those of these submissions that match, under their holds. Whatever destroys or
-    /// replaces a draft's files or a person's data calls this first, because a submission's hold covers both.
+    /// replaces a draft's files or a person's data calls this first, with the IDs of the drafts too, because a
+    /// submission's hold covers both.
     ///
     /// Returns the submissions that could not be indexed `within` this time: they may still match.
     pub(crate) async fn hold_matches_among(
@@ -168,6 +169,10 @@ impl LegalService {
         if searches.is_empty() {
             return Ok(unindexed);
         }
+        let has_keywords = searches.iter().any(|(_, scope)| keywords_of(scope).is_some());
+        if has_keywords {
+            Box::pin(self.retry_before_destruction(submissions)).await?;
+        }
         Box::pin(self.hold_drafts(store, &searches, Duration::MAX)).await?;
         let mut logged = Vec::new();
         for page in submissions.chunks(PAGE) {
@@ -177,7 +182,7 @@ impl LegalService {
         if logged.is_empty() {
             return Ok(unindexed);
         }
-        if searches.iter().any(|(_, scope)| keywords_of(scope).is_some()) {
+        if has_keywords {
             unindexed = Box::pin(self.intake.index_within(&logged, within)).await?;
         }
         if unindexed.len() == logged.len() {
@@ -244,8 +249,8 @@ impl LegalService {
         Ok(())
     }
 
-    /// Whether one of these submissions of `program` is a match that is not under its hold yet. It waits for the
-    /// index and changes nothing, so that a step can be judged by it.
+    /// Whether one of these submissions of `program` is a match that is not under its hold yet. It waits until
+    /// they are indexed and logs nothing, so that a step can be judged by it.
     pub(super) async fn is_held_by_search(
         &self,
         program: &str,
@@ -259,7 +264,11 @@ impl LegalService {
             if programs_of(&hold.program).is_some_and(|only| only != program) {
                 continue;
             }
-            self.wait_for_index(scope).await?;
+            if keywords_of(scope).is_some() {
+                let ids = Vec::from_iter(submissions.iter().copied());
+                Box::pin(self.retry_before_destruction(&ids)).await?;
+                Box::pin(self.intake.index_within(&ids, Duration::MAX)).await?;
+            }
             if self.matches_of(hold, scope).await?.iter().any(|id| submissions.contains(id)) {
                 return Ok(true);
             }
@@ -291,7 +300,7 @@ impl LegalService {
         self.kernel.authorize(Some(officer), Action::PlaceHold, Thing::Program(program))?;
         let Some(texts) = self.intake.texts() else { return Ok((0, Vec::new())) };
         let unread = texts.unread(programs_of(program), UNREADABLE_LISTED).await?;
-        let items = Box::pin(self.unreadable_items(programs_of(program))).await?;
+        let items = Box::pin(self.unreadable_items(officer, programs_of(program))).await?;
         let drafts = items.iter().filter(|it| it.kind == ItemKind::Draft).count() as u64;
         Ok((unread.total + drafts, unread.newest.into_iter().map(|(id, _)| id).collect()))
     }

@@ -54,6 +54,9 @@ pub(crate) struct LegalService {
     excerpt_scans: Limiter,
     /// Held while later matches are put under their holds.
     hold_watch: tokio::sync::Mutex<matches::Watch>,
+    /// The failed files that were tried again before a destruction. Held while more are queued.
+    last_attempts:
+        tokio::sync::Mutex<std::collections::HashSet<attestry_store::legal::search::Term>>,
     /// The storage that the attachments of new notices share.
     pub(crate) attachment_bytes_max: std::sync::atomic::AtomicU64,
     item_reads: Arc<search::item_reads::ItemReads>,
@@ -85,6 +88,7 @@ impl LegalService {
             counted_cases: tokio::sync::Mutex::default(),
             excerpt_scans: Limiter::new(1),
             hold_watch: tokio::sync::Mutex::default(),
+            last_attempts: tokio::sync::Mutex::default(),
             attachment_bytes_max: u64::MAX.into(),
             item_reads: search::item_reads::ItemReads::new(),
             following_revocations: tokio::sync::Mutex::default(),

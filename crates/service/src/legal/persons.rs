@@ -340,6 +340,7 @@ impl LegalService {
             let records = self.kernel.ledger.submissions_of(key.key.thumbprint(), end, u32::MAX);
             work.extend(records.await?.into_iter().map(|record| record.id));
         }
+        work.extend(self.kernel.destroyer().drafts_of(person).await?.iter().map(|draft| draft.id));
         Box::pin(self.hold_matches_among(&work, std::time::Duration::MAX)).await?;
         if self.kernel.destroyer().is_held(person).await?
             || !self.cases_of(person).await?.is_empty()

@@ -214,6 +214,9 @@ pub trait Attempts: Send + Sync {
     /// The files of an ID on which the reader failed, each with the reason.
     fn failures(&self, owner: Uuid) -> BoxFuture<'_, Result<Vec<(Term, String)>, StoreError>>;
 
+    /// Every file on which the reader failed.
+    fn all_failed(&self) -> BoxFuture<'_, Result<Vec<(Uuid, Term)>, StoreError>>;
+
     /// Forgets all attempts on the files of these IDs.
     fn reset<'a>(&'a self, owners: &'a [Uuid]) -> BoxFuture<'a, Result<(), StoreError>>;
 }

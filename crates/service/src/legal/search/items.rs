@@ -212,7 +212,7 @@ impl LegalService {
             people.extend(named.into_iter().map(|person| person.id));
         }
         let is_match = |id, item: &ItemRecord| {
-            program.is_none_or(|program| program == item.program)
+            is_searched(item, officer, program)
                 && (found.contains(id) || item.person.is_some_and(|it| people.contains(&it)))
         };
         Ok(index.items.iter().filter(|(id, item)| is_match(*id, item)).map(|it| it.1).collect())
@@ -221,18 +221,20 @@ impl LegalService {
     /// The items of one program, or of all, with files that cannot be read in full, newest first.
     pub(in crate::legal) async fn unreadable_items(
         &self,
+        officer: &KeyRecord,
         program: Option<&str>,
     ) -> Result<Vec<ItemRecord>, ServiceError> {
         let mut index = self.index_items_of(&[ItemKind::Draft], NEWEST_WITHIN).await?;
         let unread = self.having(&index, [By::Unreadable]).await?;
         let mut items = Vec::from_iter(unread.iter().filter_map(|id| index.items.remove(id)));
-        items.retain(|it| program.is_none_or(|program| program == it.program));
+        items.retain(|it| is_searched(it, officer, program));
         items.sort_unstable_by_key(|it| std::cmp::Reverse((it.stored_at, it.id)));
         Ok(items)
     }
 
-    /// Removes an item's terms, so that it is due again.
+    /// Forgets the reader's failures on an item and removes its terms, so that it is due again.
     pub(super) async fn index_again(&self, item: &ItemRecord) -> Result<(), ServiceError> {
+        self.intake.forget_reads(&[item.vault_id]).await?;
         let (id, mut revisions) = (revision_id(item), self.item_reads.revisions.lock().await);
         self.kernel.ledger.search().forget(&[id]).await?;
         revisions.entry(id).and_modify(|is_indexed| *is_indexed = false);
@@ -327,7 +329,7 @@ impl LegalService {
         let dates = from.unwrap_or(i64::MIN)..=until.unwrap_or(i64::MAX);
         let mut left = Vec::new();
         for (id, item) in &index.items {
-            if program.is_none_or(|program| program == item.program)
+            if is_searched(item, officer, program)
                 && keeper.is_none_or(|person| person.is_some() && person == item.person)
                 && dates.contains(&item.stored_at)
                 && self.may_see_item(officer, item).await?
@@ -364,6 +366,15 @@ impl LegalService {
         }
         Ok(false)
     }
+}
+
+/// Whether a search of one program, or of all, includes an item. Attachments belong to `operations`, but a program's own
+/// officers handle some notices too; callers check who may see the case.
+fn is_searched(item: &ItemRecord, officer: &KeyRecord, program: Option<&str>) -> bool {
+    program.is_none_or(|program| {
+        program == item.program
+            || (item.kind == ItemKind::Attachments && program == officer.program)
+    })
 }
 
 /// Anyone can attach files to a notice.

@@ -79,6 +79,19 @@ impl Attempts for SearchTerms {
         .boxed()
     }
 
+    fn all_failed(&self) -> BoxFuture<'_, Result<Vec<(Uuid, Term)>, StoreError>> {
+        const FAILED: &str = "SELECT owner, file FROM attempts WHERE failure IS NOT NULL";
+        async move {
+            let rows: Vec<(Vec<u8>, Vec<u8>)> =
+                db::query_as(FAILED).fetch_all(&self.readers).await?;
+            let read = |(owner, file): (Vec<u8>, Vec<u8>)| {
+                Some((Uuid::from_slice(&owner).ok()?, file.try_into().ok()?))
+            };
+            Ok(rows.into_iter().filter_map(read).collect())
+        }
+        .boxed()
+    }
+
     fn reset<'a>(&'a self, owners: &'a [Uuid]) -> BoxFuture<'a, Result<(), StoreError>> {
         async move {
             let (mut transaction, sql) =
