@@ -143,6 +143,9 @@ pub(super) async fn tell_outcome(
         for flag in info.flags.iter().filter(|flag| flag.blocks) {
             output.line(format_args!("    {}: {}", plain(&flag.flag), plain(&flag.meaning)));
         }
+        if info.refused_by.iter().any(|rule| rule.contains("residual risk")) {
+            super::reread::suggest(subject, output);
+        }
         object["obstacles"] = serde_json::json!(info);
     }
     Ok(())

@@ -27,8 +27,13 @@ pub(super) fn show_preview(preview: &Preview<'_>, saved: bool, output: &Output) 
 /// Asks whether to sign what was shown.
 ///
 /// # Errors
-/// A [`Failure`] if the answer is no, or nobody is there to ask.
+/// A [`Failure`] if it could not be shown, the answer is no, or nobody is there to ask.
 pub fn confirm(yes: bool) -> Result<(), Failure> {
+    if Output::was_lost() {
+        return Err(Failure::usage(
+            "standard output could not be written, so the statement was not shown; nothing was signed or sent",
+        ));
+    }
     if yes {
         return Ok(());
     }

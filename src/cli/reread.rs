@@ -23,13 +23,25 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let id = arguments.id;
     let reread = block_on(async { arguments.caller.connect().await?.reread(id).await })?;
     for file in &reread.files {
-        output.line(format_args!("  {}: last time, {}", file.sha256, plain(&file.reason)));
+        output.line(format_args!(
+            "  file with SHA-256 {}: last time, {}",
+            file.sha256,
+            plain(&file.reason)
+        ));
     }
     if reread.is_queued {
-        output.good("queued to be read again; a submission gets a new scan if the result differs");
+        output.good("queued to be read again");
     } else {
         output.line("it has no stored file on which the reader failed, so nothing is read again");
     }
     output.json(&reread);
     Ok(ExitCode::SUCCESS)
+}
+
+/// Follows a refusal for residual risk, which does not say what the risk is.
+pub(super) fn suggest(id: Uuid, output: &Output) {
+    output.line(format_args!(
+        "  The submission's page lists the findings. A file that was not read counts as high risk; \
+         if the reader failed on it, run: attestry reread {id}"
+    ));
 }

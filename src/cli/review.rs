@@ -129,6 +129,9 @@ pub fn clear(arguments: &ClearArguments, output: &Output) -> Result<ExitCode, Fa
     for decision in &decided {
         print_decision(decision, output);
     }
+    if decided.iter().any(|it| it.missing.iter().any(|word| word == "risk")) {
+        super::reread::suggest(arguments.subject, output);
+    }
     flags::tell(&raised, output);
     output.json(&serde_json::json!({
         "submission": arguments.subject, "decisions": decided, "flags": raised.flags,

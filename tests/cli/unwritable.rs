@@ -59,3 +59,11 @@ fn a_token_that_cannot_be_saved_does_not_replace_the_working_one() {
     let answer = runtime.block_on(async { drafts.bearer_auth(token.trim()).send().await });
     assert_eq!(answer.unwrap().status(), 200);
 }
+
+#[test]
+fn a_statement_that_could_not_be_shown_is_not_signed() {
+    let (scene, id) = crate::cli::takedown::office_with_work();
+    let (url, key) = (scene.url(), scene.key("cara"));
+    into_a_full_disk(&["withdraw", &id, "--yes", "--server", &url, "--key", &key]);
+    assert_eq!(scene.run("cara", &["status", &id]).exits(DONE).json()["state"], "attested");
+}

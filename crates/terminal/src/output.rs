@@ -95,13 +95,17 @@ impl Output {
         })
     }
 
-    /// The exit code of a command. A reader that chose to stop early, such as `head`, does not change it.
+    /// Whether output was lost that someone wanted. A reader that chose to stop early, such as `head`, did not.
+    #[must_use]
+    pub fn was_lost() -> bool {
+        UNWRITTEN.get().is_some_and(|error| error.kind() != io::ErrorKind::BrokenPipe)
+    }
+
+    /// The exit code of a command, which fails if its output was lost.
     #[must_use]
     pub fn finish(&self, result: Result<ExitCode, Failure>) -> ExitCode {
-        let was_wanted =
-            UNWRITTEN.get().is_some_and(|error| error.kind() != io::ErrorKind::BrokenPipe);
         match (result, self.require_written()) {
-            (Ok(_), Err(lost)) if was_wanted => self.fail(&Failure::usage(format!(
+            (Ok(_), Err(lost)) if Self::was_lost() => self.fail(&Failure::usage(format!(
                 "{lost}; the command itself has run, so check before you repeat it"
             ))),
             (Ok(code), _) => code,

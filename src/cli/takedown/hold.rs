@@ -285,8 +285,8 @@ async fn found(
     let unread = all.search.unread + all.other.unread;
     if unread > 0 {
         output.caution(format_args!(
-            "{unread} submissions or drafts have files that could not be read in full, so this \
-             legal hold misses any match in those files; attestry search lists them"
+            "submissions, drafts and notices with files that could not be read in full: {unread}; \
+             a legal hold misses any match in such a file, and attestry search lists them"
         ));
     }
     // A hold by keywords does not cover attachments.
