@@ -56,6 +56,7 @@ mod webhook;
 mod withdraw;
 mod witness;
 mod worker;
+mod writable;
 
 /// The answers file.
 pub mod answers {
@@ -245,6 +246,11 @@ pub fn run() -> ExitCode {
         Err(error) => return unusable(&error),
     };
     let output = Output::new(json);
+    // A full disk under a server's log must not keep it from starting.
+    let is_server = matches!(command, Command::Serve(_) | Command::Witness(_));
+    if !is_server && let Err(failure) = writable::require_writable_output() {
+        return output.fail(&failure);
+    }
     let result = match command {
         Command::Serve(arguments) => serve::run(*arguments, &output),
         Command::Key(command) => key::run(command, &output),

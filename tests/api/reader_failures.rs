@@ -4,10 +4,12 @@ use attestry_proof::{
     hash::Hash,
     payload::{
         Payload,
+        access::AccessPurpose,
         hold::{HeldByQuery, HoldScope},
         scan::Scan,
     },
 };
+use attestry_service::{kernel::access::Stated, legal::search::LookedFor};
 use serde_json::{Value, json};
 
 use crate::{
@@ -262,6 +264,10 @@ async fn a_failed_file_is_read_before_it_is_destroyed_under_a_keyword_hold() {
     let refused = server.try_step(&scene.first, case, &step).await;
     assert!(refused.json().to_string().contains("hold"), "{}", refused.json());
     assert_eq!(scene.state(case).await, "upheld");
+    // That attempt did not scan, so the page still offers one that does.
+    let browser = sign_in(server, &scene.first).await;
+    let page = browser.get(server, format!("/submissions/{}?purpose=legal", work.id)).send().await;
+    assert!(String::from_utf8_lossy(&page.status(200).body).contains("/reread"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -298,6 +304,88 @@ async fn a_read_that_hangs_delays_no_erasure_of_other_work() {
         (program.starts() > starts).then_some(())
     };
     server.until("a worker", is_read).await;
+    server.step(&scene.first, case, &Step::new("remediating", "erasure-approved")).await;
+    scene.reaches(case, "closed").await;
+}
+
+/// Submits a report as a new contractor.
+async fn report_by(scene: &Scene, address: &str, report: &[u8]) -> (Work, Member) {
+    let author = scene.server.person(&["contractor"], address).await;
+    let sides: [Files<'_>; 2] = [&[("a.txt", b"Please write it.")], &[("c.txt", report)]];
+    let work = Work::with_files(&scene.server, &author, sides).await.unwrap();
+    work.attest(&scene.server, &author).await;
+    (work, author)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_copy_loses_its_clearance_once_the_unread_original_is_read() {
+    let program = TestWorker::new("abort");
+    let office = Office::on(Server::with_workers(program.settings(TIMEOUT)).await).await;
+    let (scene, report) = (&office.scene, |nth| text(&[0..500, 1_000..1_500], nth));
+    let server = &scene.server;
+    let original = failed_work(scene, &report(u32::MAX)).await;
+    program.turn("real");
+    let (copy, copier) = report_by(scene, "ben@example.org", &report(17)).await;
+    server.service.scan_due().await.unwrap();
+    office.accept(&copy, &copier).await;
+    assert!(office.is_cleared(&copy).await);
+
+    let reread = server.post(format!("/api/v1/rereads/{}", original.id)).json(&json!({}));
+    reread.by(&scene.owner).send().await.status(200);
+    let is_flagged = async || (!office.is_cleared(&copy).await).then_some(());
+    server.until("the comparison", is_flagged).await;
+    assert_eq!(office.blocking(&copy).await, ["duplicate"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_copy_loses_its_clearance_once_the_slow_original_is_read() {
+    let program = TestWorker::new("late");
+    let office = Office::on(Server::with_workers(program.settings(TIMEOUT * 10)).await).await;
+    let (scene, report) = (&office.scene, |nth| text(&[0..500, 1_000..1_500], nth));
+    let server = &scene.server;
+    report_by(scene, "ann@example.org", &report(u32::MAX)).await;
+    server.until("a slow worker", async || program.is_waiting().then_some(())).await;
+    let (copy, copier) = report_by(scene, "ben@example.org", &report(17)).await;
+    office.accept(&copy, &copier).await;
+    server.until("the clearance", async || office.is_cleared(&copy).await.then_some(())).await;
+
+    program.resume();
+    let is_flagged = async || (!office.is_cleared(&copy).await).then_some(());
+    server.until("the comparison", is_flagged).await;
+    assert_eq!(office.blocking(&copy).await, ["duplicate"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn reads_that_hang_in_every_slot_delay_no_hold_and_no_erasure() {
+    let program = TestWorker::new("real");
+    let scene = Scene::on(Server::with_workers(program.settings(TIMEOUT * 10)).await).await;
+    let server = &scene.server;
+    let mut reports = Vec::new();
+    for (address, from) in [("ann@example.org", 0), ("ben@example.org", 5_000)] {
+        let report = text(&[from..from + 500, from + 1_000..from + 1_500], u32::MAX);
+        reports.push(report_by(&scene, address, &report).await.0);
+    }
+    let case = scene.decided_against(&[reports[1].id.to_string()]).await;
+    // An erasure ends the idle workers, so the next reads get workers that hang.
+    scene.reaches(scene.objected(&reports[0]).await, "closed").await;
+    program.turn("hang");
+    // More than the index ever reads at once.
+    for at in 0..9 {
+        report_by(&scene, &format!("slow{at}@example.org"), MEMO).await;
+    }
+    let officer = server.service.key(scene.first.thumbprint()).await.unwrap();
+    let looked_for = LookedFor { words: Some("lease".into()), ..LookedFor::default() };
+    let session = attestry_http::purpose::session_method(None);
+    let stated = Stated { purpose: Some(AccessPurpose::Legal), note: None, session };
+    let service = server.service.detailed();
+    let found = service.found_to_hold(&officer, "lease".parse().unwrap(), looked_for, &stated);
+    let scope = tokio::time::timeout(TIMEOUT, found).await.unwrap().unwrap();
+    let id = matter_id();
+    server.send(&hold(server, &scene.first, id, scope), &scene.first).await.status(201);
+    let browser = sign_in(server, &scene.first).await;
+    let page = browser.get(server, format!("/holds/{id}")).send().await.status(200);
+    assert!(String::from_utf8_lossy(&page.body).contains("submissions are still being read"));
+
     server.step(&scene.first, case, &Step::new("remediating", "erasure-approved")).await;
     scene.reaches(case, "closed").await;
 }

@@ -1,21 +1,40 @@
 //! A command whose output cannot be written reports no success, and saves no state.
 
-use std::fs::File;
+use std::{
+    fs::File,
+    os::{fd::OwnedFd, unix::net::UnixDatagram},
+    process::Stdio,
+};
 
 use crate::cli::{
     scene::Scene,
     support::{DONE, USAGE, program},
 };
 
-fn into_a_full_disk(arguments: &[&str]) {
-    let full = File::options().write(true).open("/dev/full").unwrap();
-    let output = program(arguments).stdout(full).output().unwrap();
+/// Returns the standard error of a command that cannot print.
+fn fails_into(stdout: impl Into<Stdio>, arguments: &[&str]) -> String {
+    let output = program(arguments).stdout(stdout).output().unwrap();
     let said = String::from_utf8_lossy(&output.stderr);
     assert!(
         output.status.code() == Some(USAGE)
             && said.contains("standard output could not be written"),
         "{arguments:?}: {output:?}"
     );
+    said.into_owned()
+}
+
+fn full_disk() -> File {
+    File::options().write(true).open("/dev/full").unwrap()
+}
+
+/// Fails only when it is written to.
+fn lost_connection() -> OwnedFd {
+    UnixDatagram::unbound().unwrap().into()
+}
+
+fn cannot_print(arguments: &[&str]) {
+    fails_into(full_disk(), arguments);
+    fails_into(lost_connection(), arguments);
 }
 
 #[test]
@@ -28,14 +47,12 @@ fn a_lost_result_is_a_failure_and_comes_again() {
         &["--json", "monitor", "--once"],
         &["--json", "sync"],
     ] {
-        into_a_full_disk(
-            &[command, &["--state", &state, "--server", &url, "--key", &key]].concat(),
-        );
+        cannot_print(&[command, &["--state", &state, "--server", &url, "--key", &key]].concat());
         assert!(!scene.path("state").exists(), "{command:?}");
     }
     assert_eq!(scene.run("admin", &["sync", "--state", &state]).exits(DONE).json()["from"], 0);
     for command in [&["key", "show", &key][..], &["completions", "bash"], &["--help"]] {
-        into_a_full_disk(command);
+        cannot_print(command);
     }
 }
 
@@ -64,6 +81,25 @@ fn a_token_that_cannot_be_saved_does_not_replace_the_working_one() {
 fn a_statement_that_could_not_be_shown_is_not_signed() {
     let (scene, id) = crate::cli::takedown::office_with_work();
     let (url, key) = (scene.url(), scene.key("cara"));
-    into_a_full_disk(&["withdraw", &id, "--yes", "--server", &url, "--key", &key]);
+    cannot_print(&["withdraw", &id, "--yes", "--server", &url, "--key", &key]);
     assert_eq!(scene.run("cara", &["status", &id]).exits(DONE).json()["state"], "attested");
+}
+
+#[test]
+fn nothing_is_issued_into_a_file_that_takes_no_bytes() {
+    let scene = Scene::new();
+    let (url, key) = (scene.url(), scene.key("admin"));
+    std::fs::write(scene.path("read-only"), "").unwrap();
+    let invite = ["invite", "--role", "contractor", "--name", "Ada", "--email", "ada@example.org"];
+    for command in [&["service-account", "create", "acme"][..], &invite] {
+        let arguments = [command, &["--server", &url, "--key", &key]].concat();
+        for stdout in [full_disk(), File::open(scene.path("read-only")).unwrap()] {
+            assert!(fails_into(stdout, &arguments).contains("nothing was done"));
+        }
+    }
+    let accounts = scene.run("admin", &["service-account", "list"]).exits(DONE).json();
+    assert_eq!(accounts["service_accounts"], serde_json::json!([]));
+    std::fs::write(scene.path("list.csv"), "Name,Email\nAda,ada@example.org\n").unwrap();
+    let preview = scene.run("admin", &["invite", "--from", &scene.at("list.csv"), "--dry-run"]);
+    assert_eq!(preview.exits(DONE).json()["totals"]["new"], 1);
 }

@@ -23,6 +23,15 @@ impl TestWorker {
         fs::write(self.0.path().join("mode"), format!("{mode}\n")).unwrap();
     }
 
+    /// Whether a worker in the mode `late` has been given a job.
+    pub fn is_waiting(&self) -> bool {
+        self.0.path().join("waiting").exists()
+    }
+
+    pub fn resume(&self) {
+        fs::write(self.0.path().join("resume"), "").unwrap();
+    }
+
     pub fn starts(&self) -> usize {
         fs::read(self.0.path().join("starts")).map_or(0, |lines| lines.len())
     }

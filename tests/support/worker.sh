@@ -8,6 +8,17 @@ case "$mode" in
     real) exec "$program" "$@" ;;
     absent) exit 1 ;;
     once) echo real >"$folder/mode" ;;
+    # One real worker, which gets its job only when the file `resume` exists.
+    late)
+        echo real >"$folder/mode"
+        {
+            dd bs=1 count=1 2>/dev/null
+            : >"$folder/waiting"
+            while [ -d "$folder" ] && [ ! -e "$folder/resume" ]; do sleep 0.1; done
+            exec cat
+        } | "$program" "$@"
+        exit
+        ;;
 esac
 printf '\0\0\0\1\0\0\0\54{"Ready":{"landlock":false,"seccomp":false}}'
 head -c 4 >/dev/null

@@ -272,7 +272,12 @@ async fn found(
     let query = read("--found-by", &words)?;
     let all = super::search::all_pages(client, ContentSearchRequest::new(request, None)).await?;
     let (found, unsearched) = (all.search.found, all.search.unsearched);
-    if unsearched > 0 {
+    if unsearched > 0 && arguments.kept_by.is_none() {
+        output.caution(format_args!(
+            "{unsearched} recent entries or submissions are not indexed yet; the legal hold will \
+             cover those that match, and none can be erased before that is known"
+        ));
+    } else if unsearched > 0 {
         return Err(Failure::refused(format!(
             "{unsearched} recent entries are not indexed yet, so the legal hold could miss a \
              submission; try again in a moment"

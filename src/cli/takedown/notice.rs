@@ -112,6 +112,10 @@ fn send(arguments: &SendArguments, output: &Output) -> Result<ExitCode, Failure>
     );
     output.line(format_args!("  {}", page_of(&sent.link)));
     output.json(&sent);
+    if output.require_written().is_err() {
+        // Unlike a token or an invitation, the link cannot be issued again.
+        output.caution(format_args!("the notice was sent; its link is {}", page_of(&sent.link)));
+    }
     Ok(ExitCode::SUCCESS)
 }
 

@@ -153,6 +153,8 @@ pub struct Facts {
     pub holds: Vec<Hold>,
     pub cases: Vec<Case>,
     pub banned: BTreeSet<usize>,
+    /// The files on which the reader fails, until someone asks for another attempt.
+    pub unread: BTreeSet<usize>,
     pub files: usize,
 }
 
@@ -222,7 +224,8 @@ impl Facts {
         let has_consent =
             purpose != Purpose::Redistribution && !it.withdrawn_purposes.contains(&purpose);
         let is_waiting = it.is_recalled || self.is_any_stored(&it.ordered_drafts);
-        let is_sound = it.is_accepted && it.is_complete() && !it.is_flagged();
+        let is_read = it.current().iter().all(|file| !self.unread.contains(file));
+        let is_sound = it.is_accepted && it.is_complete() && is_read && !it.is_flagged();
         self.is_open(it) && is_sound && has_consent && !is_waiting
     }
 
@@ -235,7 +238,7 @@ impl Facts {
     /// The submissions and drafts that an office's search for either topic finds.
     pub fn matches(&self, office: usize, topics: [usize; 2]) -> [BTreeSet<Uuid>; 2] {
         let reaches = |program| office == program || office == OPERATIONS;
-        let fits = |file: &usize| topics.contains(&topic(*file));
+        let fits = |file: &usize| topics.contains(&topic(*file)) && !self.unread.contains(file);
         let work = self.submissions.iter().filter(|it| reaches(self.seat_of(it).program));
         let drafts = self.drafts.iter().filter(|it| reaches(PILOT) && it.is_stored);
         [

@@ -21,7 +21,7 @@ use crate::api::{
     takedown::matter_id,
 };
 
-fn query([one, other]: [usize; 2]) -> String {
+pub fn query([one, other]: [usize; 2]) -> String {
     format!("{} OR \"project {}\"", TOPICS[one], TOPICS[other])
 }
 
@@ -104,16 +104,6 @@ impl World {
     }
 
     pub async fn search(&mut self) {
-        // No reader fails here, so this changes nothing, in whatever state the work is.
-        for it in &self.facts.submissions {
-            let reread =
-                self.server.post(format!("/api/v1/rereads/{}", it.work.id)).json(&json!({}));
-            let answer = reread.by(&self.facts.seats[it.seat].key).send().await;
-            assert!(
-                answer.status.is_client_error()
-                    || answer.json() == json!({ "queued": false, "files": [] })
-            );
-        }
         let (office, topics) = (self.dice.below(PROGRAMS.len()), self.topics());
         let body = json!({ "search": { "words": query(topics) } });
         let call = self.server.post("/api/v1/searches/content?purpose=legal").json(&body);

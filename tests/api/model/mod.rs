@@ -14,7 +14,11 @@ use std::collections::BTreeSet;
 use attestry_proof::{
     format::{Feature, FormatVersion},
     hash::Hash,
-    payload::{fields::KeyId, hold::HoldScope, withdrawal::Purpose},
+    payload::{
+        fields::KeyId,
+        hold::{HeldByQuery, HoldScope},
+        withdrawal::Purpose,
+    },
 };
 use serde_json::json;
 
@@ -129,6 +133,31 @@ async fn hold_erased_work(format: FormatVersion) {
     world.release_hold().await;
     world.settle().await;
     assert_eq!(world.requested_deletions().await, [id]);
+    fsck(world.server).await;
+}
+
+#[tokio::test]
+async fn work_with_a_failed_file_is_released_and_held_by_keywords_only_once_it_is_read() {
+    let mut world = Box::pin(World::new(1, FormatVersion::LATEST)).await;
+    (world.facts.files, world.facts.unread) = (1, BTreeSet::from([0]));
+    world.submit_as(new_id(), 0, 0).await;
+    world.server.service.scan_due().await.unwrap();
+    world.review().await;
+    world.settle().await;
+    world.waive().await;
+    let found = HeldByQuery { query: legal::query([0, 1]).parse().unwrap(), submissions: vec![] };
+    let topics = (Scope::Topics([0, 1]), HoldScope::Query(found), BTreeSet::new());
+    Box::pin(world.place_hold(PILOT, topics, true)).await;
+    for is_read in [false, true] {
+        world.search().await;
+        world.release_for(PILOT, Purpose::Training).await;
+        let it = &world.facts.submissions[0];
+        assert_eq!((it.has_copies(), world.facts.is_held(it)), (is_read, is_read));
+        world.reread().await;
+        world.settle().await;
+    }
+    Box::pin(world.object_to(0, None)).await;
+    assert!(world.seen.contains("an erasure refused by a hold"));
     fsck(world.server).await;
 }
 
@@ -254,7 +283,10 @@ impl World {
             31..=33 => self.object().await,
             34 => self.grant_erasure().await,
             35 => self.retry_erasure().await,
-            36 => self.search().await,
+            36 => {
+                self.search().await;
+                self.reread().await;
+            }
             37 => self.export().await,
             38 => self.rotate_key().await,
             39 | 40 => self.revoke_and_invite("lost").await,

@@ -38,13 +38,42 @@ impl World {
     async fn store(&self, id: Uuid, seat: usize, files: &[usize]) -> Option<Work> {
         let named = files.iter().map(|file| (format!("repo/{file}.txt"), content(*file)));
         let named: Vec<(String, Vec<u8>)> = named.collect();
-        let mut deliverable = vec![LICENSE, HOOK];
+        // A repository is scanned as a whole, whatever became of its single files.
+        let has_failure = files.iter().any(|file| self.facts.unread.contains(file));
+        let mut deliverable = if has_failure { vec![LICENSE] } else { vec![LICENSE, HOOK] };
         deliverable.extend(named.iter().map(|(path, bytes)| (path.as_str(), &bytes[..])));
         let by = &self.facts.seats[seat].key;
         let offered = Work::under(id, &self.server, by, [BRIEF, &deliverable]).await;
         let is_banned = files.iter().any(|file| self.facts.banned.contains(file));
         assert_eq!(offered.is_err(), is_banned, "files {files:?}");
+        for file in files.iter().filter(|file| self.facts.unread.contains(file)) {
+            self.record_reader_failure(id, *file).await;
+        }
         offered.ok()
+    }
+
+    /// Leaves the record of a worker that crashed twice. The model's service reads on its own threads.
+    async fn record_reader_failure(&self, id: Uuid, file: usize) {
+        let service = &self.server.service;
+        let key = service.vault().existing_key(id).await.unwrap();
+        let term = key.fingerprint("attestry/read-attempt/v1", &digest(file).to_hex());
+        let file = (id, term.0[..16].try_into().unwrap());
+        let attempts = service.ledger().search().texts().unwrap().attempts().unwrap();
+        attempts.begin(file, 0).await.unwrap();
+        attempts.end(file, Some(attestry_worker::Failure::Crashed.code())).await.unwrap();
+    }
+
+    /// Every contractor asks for another attempt, which changes only work with a failed file.
+    pub async fn reread(&mut self) {
+        for it in &self.facts.submissions {
+            let call = self.server.post(format!("/api/v1/rereads/{}", it.work.id)).json(&json!({}));
+            let answer = call.by(&self.facts.seats[it.seat].key).send().await;
+            let has_failed = !it.stored().is_disjoint(&self.facts.unread);
+            if has_failed || !answer.status.is_client_error() {
+                assert_eq!(answer.status(200).json()["queued"], has_failed);
+            }
+        }
+        self.facts.unread.clear();
     }
 
     async fn attest(&mut self, at: usize) {

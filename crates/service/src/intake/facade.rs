@@ -52,6 +52,10 @@ delegate! {
     async fn sketch_of(&'a self, name: String, bytes: Vec<u8>) -> Result<Sketch, ServiceError>;
     #[doc(hidden)]
     async fn failed_files_for(&'a self, caller: &'a KeyRecord, submission: Uuid) -> Result<Vec<super::reread::FailedFile>, ServiceError>;
+    #[doc(hidden)]
+    async fn needs_new_scan(&'a self, record: &'a attestry_store::ledger::SubmissionRecord) -> Result<bool, ServiceError>;
+    #[doc(hidden)]
+    async fn count_unindexed(&'a self) -> Result<u64, ServiceError>;
     async fn scan_turn(&'a self, key: Thumbprint) -> Result<Turn, Busy>;
     async fn search_beforehand(
         &'a self,

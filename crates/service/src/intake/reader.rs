@@ -195,7 +195,7 @@ impl IntakeService {
             }))
     }
 
-    pub(super) fn attempts(&self) -> Option<&dyn Attempts> {
+    pub(crate) fn attempts(&self) -> Option<&dyn Attempts> {
         self.texts()?.attempts()
     }
 

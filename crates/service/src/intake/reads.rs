@@ -25,11 +25,20 @@ const ROUND_SUBMISSIONS: u32 = 64;
 /// How long a search waits for files that are not read yet, and how long a clearance decision does.
 const SEARCH_WAITS: Duration = Duration::from_secs(3);
 const DECISION_WAITS: Duration = Duration::from_secs(10);
-/// Decisions about other submissions do not wait for a read that has taken this long. It is compared with them when it
-/// is decided itself.
+/// Holds, erasures and decisions about other submissions do not wait for a read that has taken this long.
 const SLOW: Duration = Duration::from_secs(4);
 /// With more submissions than this to read, a decision is left for later.
 const BACKLOG: u64 = 200;
+
+/// Which reads a caller waits for.
+#[derive(Clone, Copy)]
+enum Wait {
+    All,
+    /// None that is slow, or queued behind slow ones.
+    UnlessSlow,
+    /// No slow read, except that of the submission which is being decided.
+    Deciding(Uuid),
+}
 
 /// The reads that were begun and are not stored yet.
 #[derive(Default)]
@@ -139,20 +148,44 @@ impl IntakeService {
         Ok(texts.count_due().await?)
     }
 
-    /// Returns once the index has the text of every file that is logged now, for the erasure of a submission. A slow
-    /// read of another counts only if that one is cleared: the rest are compared with the bans when they are decided.
-    pub(crate) async fn complete_texts(&self, erasing: Uuid) -> Result<(), ServiceError> {
+    /// Indexes every file that is logged now. Returns the submissions whose reads are slow, and go on.
+    pub(crate) async fn index_all_unless_slow(&self) -> Result<HashSet<Uuid>, ServiceError> {
         self.catch_up().await?;
-        let Some(texts) = self.texts() else { return Ok(()) };
-        let due = texts.due(u32::MAX).await?.into_iter().map(|due| due.submission);
-        let mut needed = HashSet::new();
-        for slow in self.index_unless_slow(due.collect()).await? {
-            let record = self.kernel.ledger.submission(slow).await?;
-            if slow == erasing || record.is_some_and(|it| !it.cleared.is_empty()) {
-                needed.insert(slow);
-            }
+        self.index_unless_slow(self.unindexed().await?).await
+    }
+
+    /// Indexes every file that is logged now, before erased text is looked for. A cleared submission whose read is slow
+    /// is compared with the bans when that ends, and any other when it is decided.
+    pub(crate) async fn complete_texts(&self) -> Result<(), ServiceError> {
+        for slow in self.cleared_among(self.index_all_unless_slow().await?).await? {
+            self.note_late(slow).await?;
         }
-        Box::pin(self.read_needed(texts, needed, None)).await
+        Ok(())
+    }
+
+    /// The cleared submissions whose files are still to be read.
+    pub(crate) async fn cleared_and_unindexed(&self) -> Result<HashSet<Uuid>, ServiceError> {
+        self.cleared_among(self.unindexed().await?).await
+    }
+
+    async fn cleared_among(&self, ids: HashSet<Uuid>) -> Result<HashSet<Uuid>, ServiceError> {
+        let mut cleared = HashSet::new();
+        for page in Vec::from_iter(ids).chunks(ROUND_SUBMISSIONS as usize) {
+            let records = self.kernel.ledger.people().submissions_among(page).await?;
+            cleared.extend(records.iter().filter(|it| !it.cleared.is_empty()).map(|it| it.id));
+        }
+        Ok(cleared)
+    }
+
+    async fn unindexed(&self) -> Result<HashSet<Uuid>, ServiceError> {
+        let Some(texts) = self.texts() else { return Ok(HashSet::new()) };
+        Ok(texts.due(u32::MAX).await?.iter().map(|it| it.submission).collect())
+    }
+
+    /// How many submissions have files that are still to be read.
+    pub(crate) async fn count_unindexed(&self) -> Result<u64, ServiceError> {
+        let Some(texts) = self.texts() else { return Ok(0) };
+        Ok(texts.count_due().await?)
     }
 
     /// Reads those of these submissions that are due. Returns the slow ones, whose reads go on.
@@ -163,9 +196,8 @@ impl IntakeService {
         let Some(texts) = self.texts().filter(|_| !submissions.is_empty()) else {
             return Ok(HashSet::new());
         };
-        Box::pin(self.read_needed(texts, submissions.clone(), Some(Uuid::nil()))).await?;
-        let due: HashSet<Uuid> =
-            texts.due(u32::MAX).await?.iter().map(|it| it.submission).collect();
+        Box::pin(self.read_needed(texts, submissions.clone(), Wait::UnlessSlow)).await?;
+        let due = self.unindexed().await?;
         submissions.retain(|id| due.contains(id));
         Ok(submissions)
     }
@@ -181,8 +213,8 @@ impl IntakeService {
             return Ok(false);
         }
         // What arrives from now on is not waited for: it may never end.
-        let needed = texts.due(u32::MAX).await?.into_iter().map(|due| due.submission);
-        let read = Box::pin(self.read_needed(texts, needed.collect(), deciding));
+        let (needed, wait) = (self.unindexed().await?, deciding.map_or(Wait::All, Wait::Deciding));
+        let read = Box::pin(self.read_needed(texts, needed, wait));
         let read = tokio::time::timeout(DECISION_WAITS, read).await;
         read.map_or(Ok(false), |read| read.map(|()| true))
     }
@@ -203,7 +235,7 @@ impl IntakeService {
             due.into_iter().map(|due| due.submission).filter(|id| all.contains(id)).collect()
         };
         let unread = among(texts.due(u32::MAX).await?);
-        let read = Box::pin(self.read_needed(texts, unread, None));
+        let read = Box::pin(self.read_needed(texts, unread, Wait::All));
         match tokio::time::timeout(within, read).await {
             Ok(read) => read.map(|()| HashSet::new()),
             Err(_) => Ok(among(texts.due(u32::MAX).await?)),
@@ -214,12 +246,21 @@ impl IntakeService {
         &self,
         texts: &dyn Texts,
         mut needed: HashSet<Uuid>,
-        deciding: Option<Uuid>,
+        wait: Wait,
     ) -> Result<(), ServiceError> {
         while !needed.is_empty() {
             let mut reads = self.reads.lock().await;
-            for slow in reads.slow().filter(|slow| deciding.is_some_and(|own| own != *slow)) {
-                needed.remove(&slow);
+            let slow: Vec<Uuid> = reads.slow().collect();
+            match wait {
+                Wait::All => {}
+                Wait::UnlessSlow if slow.len() >= at_once() => break,
+                Wait::UnlessSlow => needed.retain(|id| !slow.contains(id)),
+                Wait::Deciding(own) => {
+                    for other in slow.into_iter().filter(|id| *id != own) {
+                        needed.remove(&other);
+                        self.note_late(other).await?;
+                    }
+                }
             }
             let mut due = texts.due(u32::MAX).await?;
             due.retain(|it| needed.contains(&it.submission));

@@ -42,10 +42,7 @@ impl IntakeService {
     pub(crate) async fn reread(&self, record: &SubmissionRecord) -> Result<Reread, ServiceError> {
         let submission = record.id;
         let files = self.failed_files(submission).await?;
-        let must_scan = !record.withdrawn
-            && !record.ordered
-            && self.has_failed_scan(submission).await?
-            && self.has_files_to_scan(submission).await?;
+        let must_scan = self.needs_new_scan(record).await?;
         let reread = Reread { is_queued: must_scan || !files.is_empty(), files };
         if !reread.is_queued {
             return Ok(reread);
@@ -83,7 +80,26 @@ impl IntakeService {
     pub(crate) async fn index_again(&self, submission: Uuid) -> Result<(), ServiceError> {
         self.forget_reads(&[submission]).await?;
         let Some(texts) = self.texts() else { return Ok(()) };
-        Ok(texts.note_due(submission).await?)
+        texts.note_due(submission).await?;
+        self.note_late(submission).await
+    }
+
+    /// Has a submission compared with the others once it is indexed, because they were decided without its text.
+    pub(super) async fn note_late(&self, submission: Uuid) -> Result<(), ServiceError> {
+        let Some(attempts) = self.attempts() else { return Ok(()) };
+        Ok(attempts.note_late(submission).await?)
+    }
+
+    /// Whether the reader failed during the last scan of a submission that can still be scanned.
+    pub(crate) async fn needs_new_scan(
+        &self,
+        record: &SubmissionRecord,
+    ) -> Result<bool, ServiceError> {
+        Ok(!record.withdrawn
+            && !record.ordered
+            && record.scan.is_some()
+            && self.has_failed_scan(record.id).await?
+            && self.has_files_to_scan(record.id).await?)
     }
 
     /// Every file on which the reader failed, with the ID that it is stored under.

@@ -82,11 +82,14 @@ impl IntakeService {
 
     /// Removes the text of erased files from the index; the other files of these submissions are read again.
     pub(crate) async fn forget_texts(&self, submissions: &[Uuid]) -> Result<(), ServiceError> {
+        let failed: HashSet<Uuid> = self.all_failed().await?.into_iter().map(|it| it.0).collect();
         self.forget_reads(submissions).await?;
-        match self.texts() {
-            Some(texts) if !submissions.is_empty() => Ok(texts.reread(submissions).await?),
-            _ => Ok(()),
+        let Some(texts) = self.texts().filter(|_| !submissions.is_empty()) else { return Ok(()) };
+        texts.reread(submissions).await?;
+        for submission in submissions.iter().filter(|id| failed.contains(id)) {
+            self.note_late(*submission).await?;
         }
+        Ok(())
     }
 
     /// The sketch of an uploaded example, which is not stored.

@@ -21,7 +21,6 @@ pub(crate) mod limiter;
 pub mod own_ids;
 pub(crate) mod pieces;
 pub mod policies;
-mod precedence;
 #[doc(hidden)]
 pub mod quotas;
 pub mod read;

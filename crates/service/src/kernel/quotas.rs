@@ -19,7 +19,6 @@ use super::{
     Kernel,
     authorize::{Action, Refusal},
     limiter::WAIT_MAX,
-    precedence::Precedence,
 };
 use crate::ServiceError;
 
@@ -127,7 +126,6 @@ pub(crate) struct Meters {
     limits: RwLock<(Quotas, Option<Arc<DefaultKeyedRateLimiter<Holder>>>)>,
     pub(crate) holders: Mutex<LruCache<Thumbprint, Holder>>,
     in_flight: Mutex<HashMap<Holder, Places>>,
-    precedence: Precedence,
     /// Stored bytes, and when the ledger was asked.
     usage: Mutex<LruCache<Holder, (u64, i64)>>,
 }
@@ -138,13 +136,7 @@ impl Meters {
         holders.resize(HOLDERS_KEPT);
         usage.resize(HOLDERS_KEPT);
         let (holders, usage) = (Mutex::new(holders), Mutex::new(usage));
-        Self {
-            limits: RwLock::default(),
-            holders,
-            in_flight: Mutex::default(),
-            precedence: Precedence::new(),
-            usage,
-        }
+        Self { limits: RwLock::default(), holders, in_flight: Mutex::default(), usage }
     }
 }
 
@@ -177,7 +169,6 @@ impl Kernel {
         let is_admitted = match limiter.check_key(&holder) {
             Ok(()) => true,
             Err(until) => {
-                self.meters.precedence.note_throttled(holder, Instant::now());
                 until.wait_time_from(limiter.clock().now()) <= THROTTLE_MAX
                     && tokio::time::timeout(THROTTLE_MAX * 2, limiter.until_key_ready(&holder))
                         .await
@@ -185,7 +176,6 @@ impl Kernel {
             }
         };
         if is_admitted {
-            self.meters.precedence.wait_for_turn(holder).await;
             return Ok(());
         }
         let says = format!(
@@ -244,15 +234,10 @@ impl Kernel {
             *used += bytes;
             return Ok(());
         }
-        let asked = Instant::now();
         let used = stored.await?;
         if used.saturating_add(bytes) <= limit {
             usage().put(holder, (used + bytes, now));
             return Ok(());
-        }
-        // Each refusal counts anew, which is as costly as a large read for someone with many submissions.
-        if asked.elapsed() > COSTLY_FROM {
-            tokio::time::sleep((asked.elapsed() * REST_FACTOR).min(REST_MAX)).await;
         }
         #[expect(clippy::cast_precision_loss, reason = "only shown")]
         let mib = |bytes: u64| bytes as f64 / f64::from(1 << 20);

@@ -129,7 +129,7 @@ impl LegalService {
         }
     }
 
-    /// Leaves for a later round the orders whose files are still being read, so that the others do not wait for them.
+    /// Leaves for a later round the orders that depend on a slow read, so that no read is awaited under the lock.
     async fn without_slow_reads(
         &self,
         mut orders: Vec<ErasureRecord>,
@@ -143,8 +143,16 @@ impl LegalService {
                 self.retry_before_destruction(submissions).await?;
             }
         }
-        let slow = self.intake.index_unless_slow(by_case.into_values().flatten().collect()).await?;
-        orders.retain(|it| it.journalled || !slow.contains(&it.target.submission));
+        if by_case.is_empty() {
+            return Ok(orders);
+        }
+        // Cleared work may be a copy of what is erased, and must then lose its clearance first.
+        let cleared = self.intake.cleared_and_unindexed().await?;
+        let needed = by_case.into_values().flatten().chain(cleared.iter().copied());
+        let slow = self.intake.index_unless_slow(needed.collect()).await?;
+        let waits =
+            |id: Uuid| !is_own_id(id) && (slow.contains(&id) || !slow.is_disjoint(&cleared));
+        orders.retain(|it| it.journalled || !waits(it.target.submission));
         Ok(orders)
     }
 

@@ -250,10 +250,10 @@ impl LegalService {
     ) -> Result<HoldScope, Rejection> {
         let malformed = |reason: String| ServiceError::Malformed { what: "hold", reason };
         if looked_for.kept_by.is_none() {
-            // However long it takes: a hold may miss nothing.
             self.intake.follow_log_within(Duration::MAX).await?;
             if looked_for.words.is_some() {
-                self.intake.read_all_texts().await?;
+                // What is read later comes under the hold as a later match.
+                self.intake.index_all_unless_slow().await?;
             }
         }
         let mut found = BTreeSet::new();

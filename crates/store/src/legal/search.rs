@@ -219,4 +219,13 @@ pub trait Attempts: Send + Sync {
 
     /// Forgets all attempts on the files of these IDs.
     fn reset<'a>(&'a self, owners: &'a [Uuid]) -> BoxFuture<'a, Result<(), StoreError>>;
+
+    /// Notes that other submissions may have been cleared without being compared with this one's text.
+    fn note_late(&self, submission: Uuid) -> BoxFuture<'_, Result<(), StoreError>>;
+
+    /// The late submissions whose text is indexed now.
+    fn late(&self) -> BoxFuture<'_, Result<Vec<DueText>, StoreError>>;
+
+    /// Notes that a late submission was compared, unless its files have changed since.
+    fn note_compared(&self, late: DueText) -> BoxFuture<'_, Result<(), StoreError>>;
 }

@@ -66,7 +66,7 @@ impl ClearanceService {
         let id = order.target.submission;
         if !files.is_empty() {
             // A copy that is indexed later would stay cleared.
-            self.intake.complete_texts(id).await?;
+            self.intake.complete_texts().await?;
         }
         let examined = self.examine((id, &contents), &files, reach).await?;
         let banned = examined.iter().filter(|it| bannable.binary_search(&it.file).is_ok());

@@ -3,6 +3,7 @@
 //! Files are compared by SHA-256 and by the sketches of their text. Common files and the files of the task request do not count.
 
 mod bans;
+mod late;
 mod similar;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -79,6 +80,16 @@ impl ClearanceService {
         record: &SubmissionRecord,
         about: &StatementsAbout,
     ) -> Result<Compared, ServiceError> {
+        self.flag_copies(record, about, false).await
+    }
+
+    /// With `is_late`, earlier decisions could not see this submission's text, so being cleared protects no copy.
+    async fn flag_copies(
+        &self,
+        record: &SubmissionRecord,
+        about: &StatementsAbout,
+        is_late: bool,
+    ) -> Result<Compared, ServiceError> {
         // What is being erased has no files to compare, and may have no key.
         if self.intake.duplicates().is_none() || self.is_destroyed(record.id).await? {
             return Ok(Compared::default());
@@ -125,7 +136,8 @@ impl ClearanceService {
                 copied.extend(files.iter().map(|file| (Some(other.id), *file)));
                 (other, record, their_files)
             };
-            if is_accepted(original) || (copy.id == record.id && copy.cleared.is_empty()) {
+            if is_late || is_accepted(original) || (copy.id == record.id && copy.cleared.is_empty())
+            {
                 let duplicate =
                     |file: &Hash| flagged(copy.id, Flag::Duplicate, Some(original.id), *file);
                 new.extend(flagged_files.iter().map(duplicate));

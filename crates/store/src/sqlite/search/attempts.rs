@@ -3,11 +3,11 @@
 use futures_util::{FutureExt as _, future::BoxFuture};
 use uuid::Uuid;
 
-use super::SearchTerms;
+use super::{SearchTerms, id_in};
 use crate::{
     db,
     ledger::StoreError,
-    legal::search::{Attempt, Attempts, Term},
+    legal::search::{Attempt, Attempts, DueText, Term},
     sql::append::upsert_rows,
 };
 
@@ -101,6 +101,40 @@ impl Attempts for SearchTerms {
             })
             .await?;
             Ok(transaction.commit().await?)
+        }
+        .boxed()
+    }
+
+    fn note_late(&self, submission: Uuid) -> BoxFuture<'_, Result<(), StoreError>> {
+        const LATE: &str = "UPDATE texts SET is_late = 1
+            WHERE NOT is_late AND number = (SELECT number FROM submissions WHERE id = ?)";
+        async move {
+            db::query(LATE).bind(submission.as_bytes().as_slice()).execute(&self.writer).await?;
+            Ok(())
+        }
+        .boxed()
+    }
+
+    fn late(&self) -> BoxFuture<'_, Result<Vec<DueText>, StoreError>> {
+        const LATE: &str = "SELECT id, version FROM texts CROSS JOIN submissions USING (number)
+            WHERE is_late AND NOT is_due";
+        async move {
+            let mut late = Vec::new();
+            for row in db::query(LATE).fetch_all(&self.readers).await? {
+                late.push(DueText { submission: id_in(&row)?, version: row.try_get(1)? });
+            }
+            Ok(late)
+        }
+        .boxed()
+    }
+
+    fn note_compared(&self, late: DueText) -> BoxFuture<'_, Result<(), StoreError>> {
+        const COMPARED: &str = "UPDATE texts SET is_late = 0
+            WHERE number = (SELECT number FROM submissions WHERE id = ?) AND version = ?";
+        async move {
+            let query = db::query(COMPARED).bind(late.submission.as_bytes().as_slice());
+            query.bind(late.version).execute(&self.writer).await?;
+            Ok(())
         }
         .boxed()
     }

@@ -333,6 +333,8 @@ struct Covers {
 /// Submissions with files that could not be read in full.
 struct Unreadable {
     count: u64,
+    /// Submissions that are still being read.
+    unindexed: u64,
     /// The newest of them that the hold does not cover, with their names.
     uncovered: Vec<(Uuid, String)>,
     failures: Vec<ReaderFailure>,
@@ -356,7 +358,8 @@ impl Unreadable {
         let mut failures = app.service.reader_failures(officer, program, &stated).await?;
         // A hold by keywords does not cover attachments.
         failures.retain(|it| it.item != Some(ItemKind::Attachments));
-        Ok((count > 0).then_some(Self { count, uncovered, failures }))
+        let unindexed = app.service.count_unindexed().await?;
+        Ok((count + unindexed > 0).then_some(Self { count, unindexed, uncovered, failures }))
     }
 
     /// The form of a hold on those that are not covered.

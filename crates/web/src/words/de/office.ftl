@@ -229,6 +229,7 @@ reader-in-submission = Einreichung öffnen
 reader-in-case = Fall öffnen
 reader-in-draft = Im Entwurf
 reader-title = Dateien, die nicht gelesen werden konnten
+reader-scan-failed = Der letzte Scan konnte nicht alle Dateien lesen.
 reader-hint = Eine Suche kann den Text dieser Dateien übersehen. Mit einer nicht gescannten Datei ist das Restrisiko ihrer Version hoch; das verhindert die Freigabe, sofern das Programm dieses Risiko nicht zulässt. Die einreichende Person kann die Dateien durch kleinere oder einfachere ersetzen. Ein neuer Versuch kann einige Minuten dauern; Dateien, bei denen er scheitert, erscheinen wieder in dieser Liste.
 reader-again = Erneut versuchen
 reader-crashed = Das Lesen ist fehlgeschlagen.
@@ -296,6 +297,10 @@ hold-more-members = Geben Sie Name, E-Mail-Adresse, externe ID oder Schlüssel-I
 hold-more-custodians = Namen, E-Mail-Adressen oder Schlüssel-IDs, je eine Zeile
 hold-version = Name des Release
 hold-later = Später hinzugekommen
+hold-unindexed = { $count ->
+    [one] Eine Einreichung wird noch gelesen. Passt sie zu den Suchbegriffen, wird sie ebenfalls erfasst; bis das feststeht, kann sie nicht gelöscht werden.
+   *[other] { $count } Einreichungen werden noch gelesen. Was zu den Suchbegriffen passt, wird ebenfalls erfasst; bis das feststeht, kann keine davon gelöscht werden.
+}
 hold-unreadable = { $count ->
     [one] { $count } Einreichung hat Dateien, die nicht vollständig gelesen werden konnten. Treffer darin erfasst dieser Legal Hold nicht; erwägen Sie, auch diese Einreichung zu sichern.
    *[other] { $count } Einreichungen haben Dateien, die nicht vollständig gelesen werden konnten. Treffer darin erfasst dieser Legal Hold nicht; erwägen Sie, auch diese Einreichungen zu sichern.

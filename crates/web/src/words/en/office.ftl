@@ -229,6 +229,7 @@ reader-in-submission = Open the submission
 reader-in-case = Open the case
 reader-in-draft = In draft
 reader-title = Files that could not be read
+reader-scan-failed = The last scan could not read every file.
 reader-hint = Searches can miss the text of these files. A file that was not scanned makes the residual risk of its version high, which blocks clearance unless the program allows that risk. The contractor can replace the files with smaller or simpler ones. Another attempt can take a few minutes; files that fail again return to this list.
 reader-again = Try again
 reader-crashed = Reading it failed.
@@ -296,6 +297,10 @@ hold-more-members = Enter a name, e-mail address, external ID or key ID.
 hold-more-custodians = Names, e-mail addresses or key IDs, one per line
 hold-version = Release name
 hold-later = Matched later
+hold-unindexed = { $count ->
+    [one] One submission is still being read. If it matches, this legal hold will cover it, and it cannot be erased before that is known.
+   *[other] { $count } submissions are still being read. This legal hold will cover those that match, and none can be erased before that is known.
+}
 hold-unreadable = { $count ->
     [one] { $count } submission has files that could not be read in full. This legal hold misses a match in such a file, so consider holding that submission too.
    *[other] { $count } submissions have files that could not be read in full. This legal hold misses matches in such files, so consider holding those submissions too.

@@ -1,0 +1,44 @@
+//! Checks that a command's result can be printed, before the command changes anything.
+
+use attestry_client::failure::Failure;
+
+/// Fails if standard output is a file or device that takes no more bytes. Pipes and sockets cannot be tested without
+/// sending something, so their errors show only when the command prints.
+pub(super) fn require_writable_output() -> Result<(), Failure> {
+    probe().map_err(|error| {
+        Failure::usage(format!("standard output could not be written: {error}; nothing was done"))
+    })
+}
+
+#[cfg(target_os = "linux")]
+fn probe() -> std::io::Result<()> {
+    use rustix::{
+        fs::{FallocateFlags, FileType, fallocate, fstat, major},
+        io::{Errno, write},
+    };
+
+    /// Space that is set aside in a file for the result.
+    const RESERVED_BYTES: u64 = 4_096;
+    /// The major number of `/dev/full`. Terminals are left alone, since a write can stop a background job.
+    const MEMORY_DEVICES: u32 = 1;
+
+    let stdout = std::io::stdout();
+    let status = fstat(&stdout)?;
+    let kind = FileType::from_raw_mode(status.st_mode);
+    if kind == FileType::RegularFile {
+        let end = status.st_size.unsigned_abs();
+        if let Err(error @ (Errno::NOSPC | Errno::DQUOT | Errno::BADF)) =
+            fallocate(&stdout, FallocateFlags::KEEP_SIZE, end, RESERVED_BYTES)
+        {
+            return Err(error.into());
+        }
+    } else if kind == FileType::CharacterDevice && major(status.st_rdev) == MEMORY_DEVICES {
+        write(&stdout, &[])?;
+    }
+    Ok(())
+}
+
+#[cfg(not(target_os = "linux"))]
+fn probe() -> std::io::Result<()> {
+    Ok(())
+}
