@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use attestry_api::intake::submissions::SubmissionShown;
 use uuid::Uuid;
 
 use super::{
@@ -20,19 +21,27 @@ pub struct Arguments {
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let found = block_on(async {
-        arguments.caller.connect().await?.submission(arguments.submission).await
+    let shown: SubmissionShown = block_on(async {
+        let path = format!("/api/v1/submissions/{}", arguments.submission);
+        arguments.caller.connect().await?.get_signed(&path).await
     })?;
-    output.line(format_args!("submission {}: {}", found.id, found.state));
-    for (label, values) in [("cleared for", &found.cleared_for), ("missing", &found.missing)] {
+    let found = &shown.submission;
+    // An earlier service sends no status.
+    let status = if shown.status.is_empty() { &found.state } else { &shown.status };
+    output.line(format_args!("submission {}: {status}", found.id));
+    for (label, values) in [
+        ("also", &shown.further_statuses),
+        ("cleared for", &found.cleared_for),
+        ("missing", &found.missing),
+    ] {
         if !values.is_empty() {
             output.line(format_args!("  {label}: {}", values.join(", ")));
         }
     }
-    if found.state == "reviewed" {
+    if status == "reviewed" {
         output
             .line("  accepted, but not cleared for any purpose; its page in the browser says why");
     }
-    output.json(&found);
+    output.json(&shown);
     Ok(ExitCode::SUCCESS)
 }

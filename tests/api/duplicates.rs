@@ -5,10 +5,12 @@ use serde_json::{Value, json};
 
 use crate::api::{
     flags::Office,
-    support::{Answer, Files, Member, Server, Work, fsck},
+    support::{Answer, Files, Member, Server, Step, Work, fsck},
 };
 
-pub const BRIEF: Files<'_> = &[("brief.txt", &[b'r'; 3000])];
+/// Too short to be anyone's in particular.
+pub const BRIEF: Files<'_> = &[("brief.txt", &[b'r'; 300])];
+const LONG_BRIEF: Files<'_> = &[("brief.txt", &[b'r'; 3000])];
 pub const LICENSE: (&str, &[u8]) = ("repo/LICENSE", &[b'l'; 11_000]);
 pub const HOOK: (&str, &[u8]) = ("repo/.git/hooks/fsmonitor-watchman.sample", &[b'h'; 4700]);
 const MEMO: &[u8] = &[b'm'; 5000];
@@ -17,13 +19,14 @@ struct Rivals {
     office: Office,
     ann: Member,
     ben: Member,
+    brief: Files<'static>,
 }
 
 impl Rivals {
     async fn new() -> Self {
         let office = Office::on(Server::start().await).await;
         let ben = office.scene.server.person(&["contractor"], "ben@example.org").await;
-        Self { ann: office.scene.owner.clone(), ben, office }
+        Self { ann: office.scene.owner.clone(), ben, office, brief: BRIEF }
     }
 
     fn server(&self) -> &Server {
@@ -32,7 +35,8 @@ impl Rivals {
 
     /// A repository with the common files, for the common request.
     async fn offer(&self, by: &Member, file: (&str, &[u8])) -> Result<Work, Answer> {
-        let work = Work::with_files(self.server(), by, [BRIEF, &[LICENSE, HOOK, file]]).await?;
+        let work =
+            Work::with_files(self.server(), by, [self.brief, &[LICENSE, HOOK, file]]).await?;
         work.attest(self.server(), by).await;
         Ok(work)
     }
@@ -64,7 +68,7 @@ impl Rivals {
 #[tokio::test]
 async fn one_deliverable_by_two_contractors_waits_for_an_officer() {
     let it = Rivals::new().await;
-    let Rivals { office, ann, ben } = &it;
+    let Rivals { office, ann, ben, .. } = &it;
     for memo in [MEMO, b"A whole deliverable of a few bytes."] {
         let first = it.accepted(ann, ("repo/memo.txt", memo)).await;
         let copy = it.offer(ben, ("repo/renamed.md", memo)).await.unwrap();
@@ -98,7 +102,7 @@ async fn one_deliverable_by_two_contractors_waits_for_an_officer() {
 async fn a_later_copy_neither_blocks_the_original_nor_takes_it_along_when_withdrawn() {
     let it = Rivals::new().await;
     // The scene withdraws as its first contractor, so that one makes the copy.
-    let Rivals { office, ann: copier, ben: author } = &it;
+    let Rivals { office, ann: copier, ben: author, .. } = &it;
     let opened_early = it.offer(copier, ("repo/own.txt", &[b'b'; 2000])).await.unwrap();
     let original = it.offer(author, ("repo/memo.txt", MEMO)).await.unwrap();
     let copy = Work::under(opened_early.id, it.server(), copier, [BRIEF, &[("memo.txt", MEMO)]])
@@ -116,7 +120,7 @@ async fn a_later_copy_neither_blocks_the_original_nor_takes_it_along_when_withdr
 #[tokio::test]
 async fn common_files_and_ones_own_work_are_no_duplicates_and_a_correction_ends_one() {
     let it = Rivals::new().await;
-    let Rivals { office, ann, ben } = &it;
+    let Rivals { office, ann, ben, .. } = &it;
     let first = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
     let again = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
     let other = it.accepted(ben, ("repo/memo.txt", &[b'o'; 5000])).await;
@@ -136,7 +140,7 @@ async fn common_files_and_ones_own_work_are_no_duplicates_and_a_correction_ends_
 #[tokio::test]
 async fn erased_bytes_stay_out_of_releases_whatever_was_waived_before() {
     let it = Rivals::new().await;
-    let Rivals { office, ann, ben } = &it;
+    let Rivals { office, ann, ben, .. } = &it;
     let officer = &office.scene.first;
     let erased = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
     let own_copy = it.accepted(ann, ("repo/copy.txt", MEMO)).await;
@@ -169,7 +173,7 @@ pub fn text(runs: &[std::ops::Range<u32>], nth: u32) -> Vec<u8> {
 #[tokio::test]
 async fn an_edited_copy_is_a_duplicate_and_a_shared_template_is_not() {
     let it = Rivals::new().await;
-    let Rivals { office, ann, ben } = &it;
+    let Rivals { office, ann, ben, .. } = &it;
     let first = it.accepted(ann, ("report.txt", &text(&[0..600, 1_000..1_400], u32::MAX))).await;
     let other = it.accepted(ben, ("report.txt", &text(&[0..600, 2_000..2_400], u32::MAX))).await;
     let template = text(&[5_000..5_500, 5_500..6_000], u32::MAX);
@@ -200,7 +204,7 @@ async fn an_edited_copy_is_a_duplicate_and_a_shared_template_is_not() {
 #[tokio::test]
 async fn edited_copies_of_erased_work_are_flagged_until_the_ban_is_lifted() {
     let it = Rivals::new().await;
-    let Rivals { office, ann, ben } = &it;
+    let Rivals { office, ann, ben, .. } = &it;
     let report = |nth| text(&[0..500, 1_000..1_500], nth);
     let erased = it.accepted(ann, ("report.txt", &report(u32::MAX))).await;
     let earlier = it.accepted(ann, ("report.txt", &report(23))).await;
@@ -230,7 +234,7 @@ async fn edited_copies_of_erased_work_are_flagged_until_the_ban_is_lifted() {
 #[tokio::test]
 async fn a_withdrawal_flags_the_copy_of_another_contractor_and_not_ones_own() {
     let it = Rivals::new().await;
-    let Rivals { office, ann, ben } = &it;
+    let Rivals { office, ann, ben, .. } = &it;
     let withdrawn = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
     let own = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
     let copy = it.offer(ben, ("repo/memo.txt", MEMO)).await.unwrap();
@@ -245,7 +249,7 @@ async fn a_withdrawal_flags_the_copy_of_another_contractor_and_not_ones_own() {
 #[tokio::test]
 async fn a_takedown_bans_the_work_and_not_what_every_repository_has() {
     let it = Rivals::new().await;
-    let Rivals { office, ann, ben } = &it;
+    let Rivals { office, ann, ben, .. } = &it;
     let bystander = it.accepted(ben, ("repo/main.rs", &[b'b'; 2000])).await;
     let erased = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
     let case = it.erase(&[erased.id.to_string()]).await;
@@ -270,21 +274,83 @@ async fn a_takedown_bans_the_work_and_not_what_every_repository_has() {
 
 #[tokio::test]
 async fn a_case_that_names_a_file_of_the_request_bans_it_everywhere() {
-    let it = Rivals::new().await;
-    let Rivals { office, ann, ben } = &it;
+    let it = Rivals { brief: LONG_BRIEF, ..Rivals::new().await };
+    let Rivals { office, ann, ben, .. } = &it;
     let bystander = it.accepted(ben, ("repo/main.rs", &[b'b'; 2000])).await;
     let work = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
-    it.erase(&[format!("{} {}", work.id, Hash::of(BRIEF[0].1))]).await;
+    it.erase(&[format!("{} {}", work.id, Hash::of(LONG_BRIEF[0].1))]).await;
     assert_eq!(office.blocking(&bystander).await, ["erased-content"]);
     it.offer(ben, ("repo/lib.rs", &[b'c'; 2000])).await.err().unwrap().status(409);
-    it.lift(&office.scene.first, BRIEF[0].1).await.status(201);
+    it.lift(&office.scene.first, LONG_BRIEF[0].1).await.status(201);
     assert!(office.is_cleared(&bystander).await);
+}
+
+#[tokio::test]
+async fn a_clients_brief_goes_with_its_submission_unless_many_people_have_it() {
+    for (others, is_template) in [(4, false), (5, true)] {
+        let it = Rivals { brief: LONG_BRIEF, ..Rivals::new().await };
+        let Rivals { office, ann, ben, .. } = &it;
+        let colleague = it.accepted(ben, ("repo/main.rs", &[b'b'; 2000])).await;
+        for other in 1..others {
+            let author =
+                it.server().person(&["contractor"], &format!("c{other}@example.org")).await;
+            it.offer(&author, ("repo/own.txt", &[other; 2000])).await.unwrap();
+        }
+        let erased = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
+        let case = it.erase(&[erased.id.to_string()]).await;
+        let listed =
+            it.server().case(&office.scene.first, case).await["duplicate_submissions"].take();
+        assert_eq!(listed.to_string().contains(&colleague.id.to_string()), !is_template);
+        assert_eq!(office.is_cleared(&colleague).await, is_template);
+        assert_eq!(it.offer(ann, ("repo/new.txt", &[b'n'; 2000])).await.is_ok(), is_template);
+    }
+}
+
+#[tokio::test]
+async fn copies_are_blocked_from_the_quarantine_on_and_released_if_the_claim_fails() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, .. } = &it;
+    let (server, officer) = (it.server(), &office.scene.first);
+    let report = |nth| text(&[0..500, 1_000..1_500], nth);
+    let claimed = it.accepted(ann, ("repo/report.txt", &report(u32::MAX))).await;
+    let earlier = it.accepted(ann, ("repo/same.txt", &report(u32::MAX))).await;
+    let other = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
+    let case = office.scene.quarantined("dsa-notice", &[claimed.id.to_string()]).await;
+    assert!(!office.is_cleared(&earlier).await && office.is_cleared(&other).await);
+    for step in [
+        Step::new("reviewing", "review-begun"),
+        Step::new("upheld", "illegality-shown").because("It is theirs."),
+        Step::new("propagating", "stays-locked"),
+    ] {
+        server.step(officer, case, &step).await;
+    }
+    office.scene.reaches(case, "closed").await;
+    let again = it.accepted(ann, ("repo/again.txt", &report(u32::MAX))).await;
+    let edited = it.accepted(ann, ("repo/edited.txt", &report(17))).await;
+    for copy in [&earlier, &again, &edited] {
+        assert_eq!(office.blocking(copy).await, ["disputed-content"]);
+        assert!(!office.is_cleared(copy).await);
+    }
+
+    let copy = it.accepted(ann, ("repo/copy.txt", MEMO)).await;
+    let case =
+        office.scene.quarantined("dsa-notice", &[format!("{} {}", other.id, Hash::of(MEMO))]).await;
+    assert!(!office.is_cleared(&copy).await);
+    for step in [
+        Step::new("reviewing", "review-begun"),
+        Step::new("rejected", "not-shown").because("It is not theirs."),
+        Step::new("closed", "parties-told"),
+    ] {
+        server.step(officer, case, &step).await;
+    }
+    assert!(office.is_cleared(&copy).await && !office.is_cleared(&again).await);
+    fsck(it.office.scene.server).await;
 }
 
 #[tokio::test]
 async fn stored_bans_of_format_version_1_spare_common_files_and_can_be_lifted() {
     let it = Rivals::new().await;
-    let Rivals { office, ann, ben } = &it;
+    let Rivals { office, ann, ben, .. } = &it;
     let service = &it.server().service;
     let earlier = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
     let id = attestry::service::own_ids::own_id(*b"attestry-refused");

@@ -360,6 +360,21 @@ fn a_hold_on_the_copies_of_erased_work_survives_a_restore_and_revives_nothing() 
 }
 
 #[test]
+fn a_download_that_a_restore_lost_still_makes_a_recipient() {
+    let (scene, [_, erased]) = office();
+    scene.join("pilot", "consumer", "late");
+    backup(&scene, &[]);
+    let export = ["release", "export", "pilot", "1.0", &scene.at("late-copy")];
+    scene.run("late", &export).exits(DONE);
+    let (scene, _) = after_loss(scene, &[], &SECOND);
+    erase(&scene, &erased);
+    until("the deletion request", || {
+        let removals = scene.run("late", &["removals", "list"]).json();
+        removals.to_string().contains(&erased).then_some(())
+    });
+}
+
+#[test]
 fn without_the_guard_work_is_suspended_until_an_officer_releases_it() {
     let (scene, [first, second]) = office();
     scene.run("eve", &["program", "forget", &scene.thumbprint("lab"), "--yes"]).exits(DONE);

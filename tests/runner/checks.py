@@ -48,6 +48,7 @@ JOURNEYS = {
 GENERATORS = {
     "proof unit": ["payload::schema::the_published_schema_is_that_of_the_types"],
     "policy": ["access::the_table_of_allowed_acts_is_the_reviewed_one"],
+    "states": ["the_manual_has_the_table_of_instructions"],
     "suite": [
         "api::routes::what_every_route_answers_is_the_reviewed_table",
         "cli::page::the_published_digest_is_that_of_the_page",

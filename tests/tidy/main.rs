@@ -13,7 +13,8 @@ mod source;
 use source::Source;
 
 /// Crates whose every public item is documented.
-const PURE_CRATES: [&str; 6] = ["proof", "readers", "scrub", "seal", "policy", "timestamp"];
+const PURE_CRATES: [&str; 7] =
+    ["lifecycle", "proof", "readers", "scrub", "seal", "policy", "timestamp"];
 
 /// Top-level names that a document can mean a path by.
 const ROOTS: [&str; 8] =

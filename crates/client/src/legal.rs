@@ -83,11 +83,20 @@ impl Client {
     ///
     /// # Errors
     /// As [`Client::cases`], or if a line is none.
-    pub async fn keep_case_list(
+    pub async fn keep_case_list(&self, id: Uuid, lines: Vec<String>) -> Result<ListInfo, Failure> {
+        Ok(self.keep_completed_list(id, lines).await?.list)
+    }
+
+    /// The same, with the lines that the service added.
+    ///
+    /// # Errors
+    /// A [`Failure`].
+    #[doc(hidden)]
+    pub async fn keep_completed_list(
         &self,
         id: Uuid,
         mut lines: Vec<String>,
-    ) -> Result<ListInfo, Failure> {
+    ) -> Result<attestry_api::legal::cases::ListKept, Failure> {
         lines.sort_unstable();
         lines.dedup();
         let text: String = lines.iter().map(|line| format!("{line}\n")).collect();

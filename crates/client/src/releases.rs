@@ -191,4 +191,21 @@ impl Client {
             all.extend(page);
         }
     }
+
+    /// Every run that the caller may see, newest first.
+    ///
+    /// # Errors
+    /// A [`Failure`].
+    #[doc(hidden)]
+    pub async fn all_uses(&self) -> Result<Vec<UseInfo>, Failure> {
+        let (mut all, mut before) = (Vec::new(), u64::MAX);
+        loop {
+            let page: Vec<UseInfo> =
+                self.get_signed(&format!("/api/v1/uses?before={before}")).await?;
+            // A service that does not move on is not followed.
+            let Some(last) = page.last().filter(|it| it.index < before) else { return Ok(all) };
+            before = last.index;
+            all.extend(page);
+        }
+    }
 }

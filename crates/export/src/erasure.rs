@@ -1,5 +1,7 @@
 //! The certificate of erasure: a PDF for the claimant and the contractor, with its proof attached. It names neither.
 
+use std::collections::BTreeSet;
+
 use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
@@ -105,27 +107,74 @@ pub enum Answer {
     Outstanding,
 }
 
+/// What the service found when it checked a certificate, besides the erasures themselves.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Findings {
+    /// Listed files that their submission never had.
+    pub never_held: Vec<(Uuid, Hash)>,
+    /// Submissions of which erased content can still be read, as after a restore that is not complete.
+    pub still_readable: Vec<Uuid>,
+    /// Stored sources and other versions of erased files.
+    pub related_files: usize,
+    /// Other submissions that have a copy.
+    pub copies: usize,
+    /// Those of them that are cleared for use.
+    pub copies_cleared: usize,
+    /// How often staff downloaded a file of the content.
+    pub downloads: usize,
+    /// How often it was exported in an audit pack.
+    pub exports: usize,
+    /// The models that recipients reported training on it, each with the release.
+    pub trained_models: Vec<(String, String)>,
+    /// How many evaluations recipients reported.
+    pub evaluations: usize,
+    /// Whether a restore may have lost records of access.
+    pub has_lost_records: bool,
+}
+
+impl Erasure {
+    /// How many of the listed files this erasure destroyed.
+    fn files_destroyed(&self) -> usize {
+        let ErasureScope::Files(named) = &self.scope else { return 0 };
+        named.len().min(usize::try_from(self.erased.keys_destroyed).unwrap_or(usize::MAX))
+    }
+}
+
 impl Certificate {
     /// Typesets the certificate.
     ///
     /// # Errors
     /// See [`TypesetError`].
     pub fn to_pdf(&self) -> Result<Vec<u8>, TypesetError> {
+        self.to_pdf_with(&Findings::default())
+    }
+
+    /// Typesets the certificate with what the service found.
+    ///
+    /// # Errors
+    /// See [`TypesetError`].
+    pub fn to_pdf_with(&self, found: &Findings) -> Result<Vec<u8>, TypesetError> {
+        let is_incomplete = !found.never_held.is_empty() || !found.still_readable.is_empty();
         let (case, (size, root)) = (self.case, self.checkpoint);
         let mut document = Document::new(Imprint {
             title: format!("Certificate of erasure, case {case}"),
             heading: format!("Certificate of erasure · case {case}"),
-            warning: self.is_shortened.then(|| "PARTIAL LIST".to_owned()),
+            warning: match is_incomplete {
+                true => Some("NOT ALL ERASED".to_owned()),
+                false => self.is_shortened.then(|| "PARTIAL LIST".to_owned()),
+            },
             position: [format!("Log {} · size {size}", self.origin), format!("Root {root}")],
             as_of: self.issued_at,
             id: format!("erasure {case} {}", Hash::of(&self.proof)),
         })?;
         document.title("TAKEDOWN CASE", "Certificate of erasure", &self.ground);
-        self.summary(&mut document);
-        self.destroyed(&mut document);
+        self.summary(&mut document, found);
+        self.destroyed(&mut document, found);
         self.approved(&mut document);
         self.copies(&mut document);
-        self.remains(&mut document);
+        exposure(&mut document, found);
+        self.remains(&mut document, found);
         document.section("How to verify this certificate");
         document.paragraph(&format!(
             "The proof is the attached file *{PROOF}*; these pages summarize it. Get the log's \
@@ -142,18 +191,22 @@ impl Certificate {
         document.finish_with_proof(PROOF, self.proof.clone())
     }
 
-    fn summary(&self, document: &mut Document) {
+    fn summary(&self, document: &mut Document, found: &Findings) {
         let erased = || self.erasures.iter().map(|erasure| &erasure.erased);
         let latest = |time: Option<Timestamp>| time.map(utc).unwrap_or_default();
         let (mut submissions, mut files, mut copies) = (0, 0, 0);
         for erasure in &self.erasures {
             match &erasure.scope {
+                _ if found.still_readable.contains(&erasure.erased.subject.0) => {}
                 ErasureScope::Everything => submissions += 1,
-                ErasureScope::Files(named) if erasure.draft.is_some() => copies += named.len(),
-                ErasureScope::Files(named) => files += named.len(),
+                ErasureScope::Files(_) if erasure.draft.is_some() => {
+                    copies += erasure.files_destroyed()
+                }
+                ErasureScope::Files(_) => files += erasure.files_destroyed(),
             }
         }
         let mut what = match (submissions, files) {
+            (0, 0) => "Nothing under this case".to_owned(),
             (_, 0) => counted(submissions, "submission"),
             (0, _) => counted(files, "file"),
             _ => format!("{} and {}", counted(submissions, "submission"), counted(files, "file")),
@@ -161,17 +214,32 @@ impl Certificate {
         if copies > 0 {
             what = format!("{what}; {} in portal drafts", counted(copies, "further file"));
         }
-        let confirmed = self.recipients.iter().filter(|it| it.answer == Answer::Confirmed).count();
-        let recipients = match self.recipients.len() {
-            0 => "No one had downloaded the content".to_owned(),
+        // One recipient may have downloaded many releases.
+        let all = BTreeSet::from_iter(self.recipients.iter().map(|it| it.key));
+        let open = self.recipients.iter().filter(|it| it.answer != Answer::Confirmed);
+        let confirmed = all.len() - BTreeSet::from_iter(open.map(|it| it.key)).len();
+        let recipients = match all.len() {
+            0 => "No download in a release is on record".to_owned(),
             all => format!("{confirmed} of {all} confirmed deletion"),
         };
+        let exposure = [
+            (found.downloads, "download", " by staff"),
+            (found.exports, "export", " in an audit pack"),
+            (found.trained_models.len(), "model", " trained on it"),
+            (found.evaluations, "evaluation", ""),
+        ];
+        let exposure = exposure.into_iter().filter(|(count, ..)| *count > 0);
+        let exposure =
+            Vec::from_iter(exposure.map(|(count, noun, rest)| counted(count, noun) + rest));
+        let exposure =
+            if exposure.is_empty() { "None on record".to_owned() } else { exposure.join("; ") };
         let facts = [
             ("Case", self.case.to_string()),
             ("Erased", what),
             ("Completed", latest(erased().map(|it| it.erased_at).max())),
             ("Backups expire", latest(erased().map(|it| it.beyond_backups_from).max())),
             ("Recipients", recipients),
+            ("Other exposure", exposure),
             ("Issued", format!("{} by {}", utc(self.issued_at), self.origin)),
         ];
         let rows = facts.map(|(label, value)| [Cell::strong(label), Cell::text(value)]);
@@ -185,23 +253,36 @@ impl Certificate {
         }
     }
 
-    fn destroyed(&self, document: &mut Document) {
+    fn destroyed(&self, document: &mut Document, found: &Findings) {
         const WHOLE: &str = "The whole submission: every version of its files, their names, its \
                              answers and any portal originals";
         document.section("What was destroyed");
         document.paragraph(
-            "The service destroyed the encryption keys of this content and deleted the stored data.",
+            "Unless a row says otherwise, the service destroyed the encryption keys of this content \
+             and deleted the stored data.",
         );
-        let rows = self.erasures.iter().map(|Erasure { scope, erased, index, draft }| {
+        let rows = self.erasures.iter().map(|erasure| {
+            let Erasure { scope, erased, index, draft } = erasure;
             let what = match scope {
+                _ if found.still_readable.contains(&erased.subject.0) => {
+                    Cell::strong("Not destroyed: the content could still be read when this was issued")
+                }
                 ErasureScope::Everything => Cell::text(WHOLE),
                 ErasureScope::Files(files) => {
                     let place =
                         draft.map(|id| format!(" in the portal draft {id}")).unwrap_or_default();
-                    let cell = Cell::text(counted(files.len(), "file") + &place);
-                    files
-                        .iter()
-                        .fold(cell, |cell, file| cell.and_digest("SHA-256", file.to_string()))
+                    let destroyed = erasure.files_destroyed();
+                    let cell = match files.len() - destroyed {
+                        0 => Cell::text(counted(destroyed, "file") + &place),
+                        _ => Cell::strong(format!(
+                            "{destroyed} of {} listed{place}. The service did not hold the rest at that time",
+                            counted(files.len(), "file")
+                        )),
+                    };
+                    files.iter().fold(cell, |cell, file| {
+                        let is_unknown = found.never_held.contains(&(erased.subject.0, file.0));
+                        cell.and_digest(if is_unknown { "Never held" } else { "SHA-256" }, file.to_string())
+                    })
                 }
             };
             let when = Cell::text(utc(erased.erased_at)).and_faint(format!("Entry {index}"));
@@ -223,7 +304,7 @@ impl Certificate {
         });
         let columns = columns([("Step", 16.0), ("Legal officer", 57.0), ("When", 27.0)]);
         document.table(Table { summary: "The legal officers", columns, rows: rows.collect() });
-        let mut told = std::collections::BTreeSet::new();
+        let mut told = BTreeSet::new();
         for approval in self.approvals.iter().filter(|approval| told.insert(approval.key)) {
             let Some(appointment) = &approval.appointment else { continue };
             let name = approval
@@ -237,7 +318,7 @@ impl Certificate {
     fn copies(&self, document: &mut Document) {
         document.section("Recipients");
         if self.recipients.is_empty() {
-            return document.paragraph("No recipient had downloaded this content in a release.");
+            return document.paragraph("No download of this content in a release is on record.");
         }
         document.paragraph(
             "Each recipient is asked to delete their copies. A confirmation is their signed \
@@ -261,7 +342,7 @@ impl Certificate {
         document.table(Table { summary: "The recipients", columns, rows: rows.collect() });
     }
 
-    fn remains(&self, document: &mut Document) {
+    fn remains(&self, document: &mut Document, found: &Findings) {
         document.section("What remains");
         let mut items = vec![
             "*Backups* of the encryption keys could restore the content until they expire, on the \
@@ -296,7 +377,57 @@ impl Certificate {
         if self.drafts_not_erased > 0 {
             items.push(&drafts);
         }
+        let related = format!(
+            "*{}* of the same submissions remained that are sources or other versions of the erased \
+             files. The case does not list them.",
+            counted(found.related_files, "further file")
+        );
+        items.extend((found.related_files > 0).then_some(related.as_str()));
+        let copies = format!(
+            "*{}* outside this case had a copy of the content, or of part of it, and {} cleared for \
+             use when this was issued. Erasing such a copy takes another decision.",
+            counted(found.copies, "submission"),
+            match found.copies_cleared {
+                0 => "none was".to_owned(),
+                1 => "one was".to_owned(),
+                many => format!("{many} were"),
+            }
+        );
+        items.extend((found.copies > 0).then_some(copies.as_str()));
         document.steps(&items);
+    }
+}
+
+/// What left the service besides releases, and what was made from them.
+fn exposure(document: &mut Document, found: &Findings) {
+    let has_left = found.downloads + found.exports > 0;
+    if !has_left && found.trained_models.is_empty() && !found.has_lost_records {
+        return;
+    }
+    document.section("Other exposure");
+    if has_left {
+        document.paragraph(&format!(
+            "Before the erasure, the log recorded {} of these files by the program's staff, and {} in an \
+             audit pack. The service cannot erase such copies.",
+            counted(found.downloads, "download"),
+            counted(found.exports, "export"),
+        ));
+    }
+    if found.has_lost_records {
+        document.paragraph(
+            "*The log was restored from a backup,* and the entries made after that backup were lost. \
+             Releases, uses and staff downloads of that time may be missing here.",
+        );
+    }
+    if !found.trained_models.is_empty() {
+        document.paragraph("Recipients reported training these models on the content.");
+        let row = |(model, release): &(String, String)| {
+            [Cell::text(model.clone()), Cell::text(release.clone())]
+        };
+        let columns =
+            [("Model", 64.0), ("Release", 36.0)].map(|(name, share)| Column { name, share });
+        let rows = found.trained_models.iter().map(row).collect();
+        document.table(Table { summary: "The models", columns, rows });
     }
 }
 

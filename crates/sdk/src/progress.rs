@@ -117,6 +117,8 @@ pub enum Warning {
     RunOfOtherRelease(PathBuf),
     /// The task has no prompt.
     NoPrompt,
+    /// No derived data is declared, although these models were reported as trained on purged work.
+    TrainedModels(Vec<String>),
 }
 
 impl fmt::Display for Warning {
@@ -160,6 +162,12 @@ impl fmt::Display for Warning {
             Self::LinksRemoved(count) => write!(
                 f,
                 "{count} removed files were links, so their content still exists elsewhere"
+            ),
+            Self::TrainedModels(models) => write!(
+                f,
+                "you declare that nothing was derived from these files, but reported training {} on them; \
+                 declare a model that remains as 'WHAT: WHY', or say gone",
+                models.join(", ")
             ),
             Self::InRepository(path) => write!(
                 f,

@@ -29,10 +29,11 @@ macro_rules! delegate {
 macro_rules! delegate_detailed {
     (
         to $domain:ident;
-        $(async fn $name:ident(&$life:lifetime self $(, $argument:ident: $type:ty)* $(,)?) -> $output:ty;)+
+        $($(#[$attribute:meta])* async fn $name:ident(&$life:lifetime self $(, $argument:ident: $type:ty)* $(,)?) -> $output:ty;)+
     ) => {$(
         impl<$life> crate::Detailed<$life> {
             #[doc = concat!("See `", stringify!($name), "` in the ", stringify!($domain), " domain.")]
+            $(#[$attribute])*
             pub fn $name(self $(, $argument: $type)*) -> futures_util::future::BoxFuture<$life, Result<$output, crate::Rejection>> {
                 Box::pin(self.0.$domain.$name($($argument),*))
             }
@@ -40,6 +41,7 @@ macro_rules! delegate_detailed {
 
         impl Service {
             #[doc = concat!("See `", stringify!($name), "` in the ", stringify!($domain), " domain.")]
+            $(#[$attribute])*
             pub fn $name<$life>(&$life self $(, $argument: $type)*) -> futures_util::future::BoxFuture<$life, Result<$output, ServiceError>> {
                 Box::pin(futures_util::TryFutureExt::map_err(self.detailed().$name($($argument),*), |it| it.error))
             }

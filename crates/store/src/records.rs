@@ -1,5 +1,6 @@
 //! Rows of the ledger, as domain values.
 
+use attestry_lifecycle::Facts;
 pub use attestry_proof::payload::key_event::MemberRole as Role;
 use attestry_proof::{
     hash::Hash,
@@ -8,7 +9,7 @@ use attestry_proof::{
     payload::{status::SubmissionStatus, withdrawal::Purpose},
     size::LeafIndex,
 };
-use attestry_vocabulary::{AttestationKind, State};
+use attestry_vocabulary::{AttestationKind, State, Verdict};
 use uuid::Uuid;
 
 /// A set of roles, sorted and without repeats.
@@ -134,47 +135,36 @@ impl SubmissionRecord {
         self.review.filter(|review| Some(review.index) > self.last_attested)
     }
 
+    /// What its status is decided from.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn facts(&self) -> Facts {
+        let verdict = |it: Review| if it.accepted { Verdict::Accepted } else { Verdict::SentBack };
+        Facts {
+            is_complete: self.attested.is_complete(),
+            review: self.current_review().map(verdict),
+            is_cleared: !self.cleared.is_empty(),
+            is_withdrawn: self.withdrawn,
+            is_stopped: self.held,
+            is_quarantined: self.quarantined,
+            is_ordered: self.ordered,
+            is_erased: self.erased,
+        }
+    }
+
     /// Where it stands, derived from the statements about it.
     #[must_use]
     pub fn state(&self) -> State {
-        if self.erased || self.ordered {
-            return State::Erased;
-        }
-        if self.quarantined {
-            return State::Quarantined;
-        }
-        if self.withdrawn {
-            return State::Withdrawn;
-        }
-        if !self.cleared.is_empty() {
-            return State::Cleared;
-        }
-        match self.current_review() {
-            Some(Review { accepted: true, .. }) => State::Reviewed,
-            Some(Review { accepted: false, .. }) => State::SentBack,
-            None if self.attested.is_complete() => State::Attested,
-            None => State::Received,
-        }
+        self.facts().state()
     }
 
     /// The word that is to be published, if it is not the one that was.
     #[must_use]
     pub fn due_word(&self) -> Option<PublicWord> {
-        let nothing = PurposeSet::default();
-        let word = if self.erased {
-            PublicWord { status: SubmissionStatus::Erased, purposes: nothing }
-        } else if self.withdrawn {
-            PublicWord { status: SubmissionStatus::Withdrawn, purposes: nothing }
-        } else if self.quarantined && self.published.is_some() {
-            PublicWord { status: SubmissionStatus::Quarantined, purposes: nothing }
-        } else if !self.cleared.is_empty() {
-            PublicWord { status: SubmissionStatus::Cleared, purposes: self.cleared }
-        } else {
-            // Nothing was promised, so there is nothing to take back.
-            self.published?;
-            PublicWord { status: SubmissionStatus::Uncleared, purposes: nothing }
-        };
-        (Some(word) != self.published).then_some(word)
+        let status = self.facts().public_status(self.published.is_some())?;
+        let is_cleared = status == SubmissionStatus::Cleared;
+        let purposes = if is_cleared { self.cleared } else { PurposeSet::default() };
+        Some(PublicWord { status, purposes }).filter(|word| Some(*word) != self.published)
     }
 }
 

@@ -99,6 +99,9 @@ pub struct StepArguments {
     /// repeated. Default: unchanged.
     #[arg(long = "concerns", value_name = "WHAT")]
     concerns: Vec<String>,
+    /// Leave out a source or version that would be added to the listed files: SUBMISSION:SHA256; may be repeated.
+    #[arg(long = "except", value_name = "WHAT", requires = "concerns")]
+    exceptions: Vec<String>,
     /// Add every submission of this key's holder, under any of their keys, to the affected content;
     /// may be repeated.
     #[arg(long = "person", value_name = "THUMBPRINT", allow_hyphen_values = true)]
@@ -174,9 +177,16 @@ fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure>
              other means"
         ));
     }
+    tell_related(&case, output);
     crate::cli::flags::tell_duplicates(&case.duplicate_submissions, output);
     output.json(&case);
     Ok(ExitCode::SUCCESS)
+}
+
+fn tell_related(case: &CaseShown, output: &Output) {
+    for file in &case.related_files {
+        output.line(format_args!("  leaves a source or version of an affected file: {file}"));
+    }
 }
 
 /// What the case does to each contractor's name and address.
@@ -352,7 +362,18 @@ fn step(arguments: &StepArguments, output: &Output) -> Result<ExitCode, Failure>
     let object = block_on(async {
         let client = arguments.caller.connect().await?;
         let ground = arguments.ground.as_deref();
-        let lines = with_work_of(&client, arguments.case, (lines, &people), output).await?;
+        let mut lines = with_work_of(&client, arguments.case, (lines, &people), output).await?;
+        for what in &arguments.exceptions {
+            lines.push(format!("-{}", line_of(what)?));
+        }
+        if lines.iter().any(|line| line.contains(' ')) {
+            for added in client.keep_completed_list(arguments.case, lines.clone()).await?.added {
+                let added = added.replace(' ', ":");
+                output.caution(format_args!(
+                    "also affected, as a source, extract or version of a listed file: {added} (--except leaves it out)"
+                ));
+            }
+        }
         if reason.as_str() == "contractor-request" {
             output.caution("this reason also erases the contractor's name and e-mail address");
         }
@@ -434,6 +455,7 @@ fn approve(arguments: &ApproveArguments, output: &Output) -> Result<ExitCode, Fa
         // What is agreed to is shown before it is signed.
         output.line(told(&shown.details));
         tell_contractors(&shown, output);
+        tell_related(&shown, output);
         state(&client, body, &arguments.signing, output).await
     })?;
     output.json(&object);

@@ -52,7 +52,7 @@ pub struct Arguments {
     /// A passage that appears in a file. This reads the content of every file.
     #[arg(long, value_name = "TEXT")]
     excerpt: Option<String>,
-    /// Submission status, such as attested or cleared.
+    /// Submission status, such as attested, cleared, withdrawn or held.
     #[arg(long)]
     state: Option<String>,
     /// Earliest submission date (UTC), such as 2026-03-01.
@@ -149,6 +149,7 @@ pub(super) async fn all_pages(
         all.snippets.extend(page.snippets);
         all.unread.extend(page.unread);
         all.reader_failures.extend(page.reader_failures);
+        all.statuses.extend(page.statuses);
     }
     Ok(all)
 }
@@ -167,6 +168,7 @@ fn show(all: &ContentSearchAnswer, output: &Output) {
         output.line("nothing was found");
     }
     for FoundInfo { submission, program, state, .. } in &all.search.found {
+        let state = all.statuses.get(submission).unwrap_or(state);
         output.line(format_args!("{submission}  {state:<11}  in {program}"));
         for snippet in all.snippets.iter().filter(|it| it.submission == *submission) {
             let (path, text) = (printable(&snippet.path), printable(&snippet.text));

@@ -107,6 +107,12 @@ impl World {
             same(&format!("file {file} is stored"), &is_stored, &it.stored().contains(&file))?;
         }
         same("erased", &record.erased, &it.is_erased)?;
+        let path = format!("/api/v1/submissions/{id}");
+        let shown =
+            self.server.get(path).by(&self.offices[facts.seat_of(it).program].first).send().await;
+        let status = shown.status(200).json()["status"].take();
+        same("shown as erased", &(status == "erased"), &it.is_erased)?;
+        same("shown as withdrawn", &(status == "withdrawn"), &(it.is_withdrawn && !it.is_erased))?;
         self.compare_view(it).await?;
         self.compare_copies(it).await?;
         if it.is_erased {
@@ -268,12 +274,14 @@ impl World {
             .await;
 
         let key = server.service.key(officer.thumbprint()).await.unwrap();
-        let certificate = server.service.certificate_of_case(&key, case.id).await.unwrap();
+        let (certificate, found) =
+            server.service.checked_certificate_of_case(&key, case.id).await.unwrap();
+        assert!(found.never_held.is_empty() && found.still_readable.is_empty(), "{found:?}");
         let scope = case.file.map(|file| ErasureScope::Files(vec![Digest(digest(file))]));
         let own =
             certificate.erasures.iter().filter(|it| it.draft.is_none()).map(|it| it.scope.clone());
         assert_eq!(own.collect::<Vec<_>>(), [scope.unwrap_or(ErasureScope::Everything)]);
-        assert_eq!(certificate.recipients.is_empty(), it.copies.is_empty());
+        assert_eq!(certificate.recipients.len(), it.copies_of_erased().count());
         let kept = drafts.iter().filter(|at| self.facts.drafts[**at].is_stored);
         assert_eq!(certificate.drafts_not_erased, kept.count());
 

@@ -52,6 +52,10 @@ pub struct Submission {
     pub is_withdrawn: bool,
     pub asks_for_erasure: bool,
     pub is_suspended: bool,
+    /// Whether its purposes were withdrawn one by one after a download, which opens a case.
+    pub has_no_purpose: bool,
+    /// The cases about other work that were open when an officer waived its flags.
+    pub waived_claims: BTreeSet<Uuid>,
     /// Whether any case has concerned it.
     pub was_in_case: bool,
     pub copies: Vec<Delivery>,
@@ -71,8 +75,14 @@ pub struct Delivery {
 }
 
 impl Submission {
+    /// Whether a consumer has a version with something that is erased.
     pub fn has_copies(&self) -> bool {
-        self.copies.iter().any(|copy| !copy.is_deleted)
+        self.copies_of_erased().any(|copy| !copy.is_deleted)
+    }
+
+    pub fn copies_of_erased(&self) -> impl Iterator<Item = &Delivery> {
+        let stored = self.stored();
+        self.copies.iter().filter(move |copy| copy.files.iter().any(|file| !stored.contains(file)))
     }
 
     pub fn current(&self) -> &[usize] {
@@ -211,7 +221,20 @@ impl Facts {
     }
 
     pub fn is_locked(&self, it: &Submission) -> bool {
-        it.is_suspended || it.is_withdrawn || it.asks_for_erasure || self.is_in_case(it)
+        let has_withdrawal_case = it.is_withdrawn || it.asks_for_erasure || it.has_no_purpose;
+        it.is_suspended || has_withdrawal_case || self.is_in_case(it)
+    }
+
+    /// Whether a third party's case about other work quarantines one of its files.
+    pub fn is_disputed(&self, it: &Submission) -> bool {
+        let claims = |case: &Case| {
+            let other = &self.submissions[case.submission];
+            let files = case.file.map_or_else(|| other.stored(), |file| BTreeSet::from([file]));
+            other.work.id != it.work.id && it.current().iter().any(|file| files.contains(file))
+        };
+        self.cases
+            .iter()
+            .any(|case| case.is_objection && !it.waived_claims.contains(&case.id) && claims(case))
     }
 
     /// Whether it can be amended and reviewed.
@@ -226,7 +249,7 @@ impl Facts {
         let is_waiting = it.is_recalled || self.is_any_stored(&it.ordered_drafts);
         let is_read = it.current().iter().all(|file| !self.unread.contains(file));
         let is_sound = it.is_accepted && it.is_complete() && is_read && !it.is_flagged();
-        self.is_open(it) && is_sound && has_consent && !is_waiting
+        self.is_open(it) && is_sound && has_consent && !is_waiting && !self.is_disputed(it)
     }
 
     /// Copies raise flags of their own, so only work without any has to be released.

@@ -236,6 +236,13 @@ impl World {
         println!("  case on submission {}, file {:?}", case.submission, case.file);
         let (server, it) = (&self.server, &mut self.facts.submissions[case.submission]);
         let office = &self.offices[self.facts.seats[it.seat].program];
+        // An officer's mistakes: the hash of a file that was never submitted, and an unknown ID.
+        for mistake in
+            [format!("{} {}\n", it.work.id, digest(usize::MAX)), format!("{}\n", Uuid::max())]
+        {
+            let call = server.put(format!("/api/v1/cases/{}/list", case.id)).body(mistake);
+            assert!(call.by(&office.first).send().await.status.is_client_error());
+        }
         let file = case.file.map(|file| format!(" {}", digest(file))).unwrap_or_default();
         let list =
             server.case_list(&office.first, case.id, &[format!("{}{file}", it.work.id)]).await;

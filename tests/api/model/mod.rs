@@ -152,12 +152,30 @@ async fn work_with_a_failed_file_is_released_and_held_by_keywords_only_once_it_i
         world.search().await;
         world.release_for(PILOT, Purpose::Training).await;
         let it = &world.facts.submissions[0];
-        assert_eq!((it.has_copies(), world.facts.is_held(it)), (is_read, is_read));
+        assert_eq!((!it.copies.is_empty(), world.facts.is_held(it)), (is_read, is_read));
         world.reread().await;
         world.settle().await;
     }
     Box::pin(world.object_to(0, None)).await;
     assert!(world.seen.contains("an erasure refused by a hold"));
+    fsck(world.server).await;
+}
+
+#[tokio::test]
+async fn work_that_is_submitted_again_during_a_claim_is_not_released() {
+    let mut world = Box::pin(World::new(1, FormatVersion::LATEST)).await;
+    world.facts.files = 1;
+    world.submit_as(new_id(), 0, 0).await;
+    // The hold keeps the case from erasing.
+    let everything = (Scope::Program, HoldScope::Program, BTreeSet::new());
+    Box::pin(world.place_hold(PILOT, everything, true)).await;
+    Box::pin(world.object_to(0, None)).await;
+    world.submit_as(new_id(), 0, 0).await;
+    world.review().await;
+    world.settle().await;
+    let copy = &world.facts.submissions[1];
+    assert!(copy.is_accepted && !copy.is_flagged() && world.facts.is_disputed(copy));
+    world.release_for(PILOT, Purpose::Training).await;
     fsck(world.server).await;
 }
 

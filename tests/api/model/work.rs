@@ -123,6 +123,8 @@ impl World {
             is_withdrawn: false,
             asks_for_erasure: false,
             is_suspended: false,
+            has_no_purpose: false,
+            waived_claims: BTreeSet::new(),
             was_in_case: false,
             copies: Vec::new(),
             is_erased: false,
@@ -203,6 +205,7 @@ impl World {
         server.send(&waived, officer).await.status(201);
         let it = &mut self.facts.submissions[at];
         (it.is_adverse_waived, it.is_tainted) = (true, false);
+        it.waived_claims.extend(self.facts.cases.iter().map(|case| case.id));
         self.seen.insert("a waiver");
     }
 
@@ -232,6 +235,10 @@ impl World {
         it.is_withdrawn = purposes.is_none();
         it.was_in_case |= it.is_withdrawn || it.asks_for_erasure;
         it.withdrawn_purposes.extend(purposes.into_iter().flatten());
+        let has_none =
+            Purpose::ALL[..2].iter().all(|purpose| it.withdrawn_purposes.contains(purpose));
+        it.has_no_purpose = has_none && !it.copies.is_empty();
+        it.was_in_case |= it.has_no_purpose;
     }
 
     async fn as_portal(&self, call: Call<'_>) -> Answer {

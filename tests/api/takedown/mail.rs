@@ -125,7 +125,11 @@ async fn whoever_sent_a_notice_is_told_what_becomes_of_it() {
     assert!(String::from_utf8(page.body).unwrap().contains(&certificate));
     let pdf = server.get(&certificate).send().await.status(200).body;
     let text = crate::api::certificates::verified_text(server, &pdf).await;
-    assert!(text.contains("No recipient had downloaded") && !text.contains("Zephyrine"), "{text}");
+    assert!(
+        text.contains("No download of this content in a release is on record")
+            && !text.contains("Zephyrine"),
+        "{text}"
+    );
     let body = written("closed").await;
     assert!(body.contains(&link), "{body}");
 

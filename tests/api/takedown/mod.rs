@@ -24,6 +24,7 @@ mod persons;
 mod retention;
 mod routing;
 mod same;
+mod scope;
 mod search;
 mod sides;
 mod unstated;
@@ -152,7 +153,18 @@ impl Scene {
     /// The same up to the step that erases.
     pub async fn decided_against(&self, lines: &[String]) -> Uuid {
         let (server, first) = (&self.server, &self.first);
-        let received = serde_json::json!({ "ground": "gdpr-erasure", "received": "A letter." });
+        let case = self.quarantined("gdpr-erasure", lines).await;
+        server.step(first, case, &Step::new("reviewing", "review-begun")).await;
+        let step = Step::new("upheld", "erasure-due").because("It is about them.");
+        server.step(first, case, &step).await;
+        self.approved(case).await;
+        case
+    }
+
+    /// Opens a case on a ground, and quarantines these lines of a list.
+    pub async fn quarantined(&self, ground: &str, lines: &[String]) -> Uuid {
+        let (server, first) = (&self.server, &self.first);
+        let received = serde_json::json!({ "ground": ground, "received": "A letter." });
         let opened = server.post("/api/v1/cases").json(&received).by(first).send().await;
         let case = opened.status(201).json()["case"].as_str().unwrap().parse().unwrap();
         self.reaches(case, "acknowledged").await;
@@ -160,10 +172,6 @@ impl Scene {
         let step = Step::new("triaged", "content-identified").concerns(list);
         server.step(first, case, &step).await;
         server.step(first, case, &Step::new("quarantined", "content-locked")).await;
-        server.step(first, case, &Step::new("reviewing", "review-begun")).await;
-        let step = Step::new("upheld", "erasure-due").because("It is about them.");
-        server.step(first, case, &step).await;
-        self.approved(case).await;
         case
     }
 

@@ -15,7 +15,7 @@ use crate::api::{
 const BANNER: &str = "id=\"notices-unhandled\"";
 
 /// Sends a notice that names these submissions; answers with its case once that is acknowledged.
-async fn noticed(scene: &Scene, named: &[Uuid]) -> Uuid {
+pub(super) async fn noticed(scene: &Scene, named: &[Uuid]) -> Uuid {
     let server = &scene.server;
     let mut notice = notice(server, "gdpr-erasure");
     let named: Vec<String> = named.iter().map(Uuid::to_string).collect();

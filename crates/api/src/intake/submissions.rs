@@ -20,7 +20,8 @@ pub struct SubmissionInfo {
     pub opened_index: u64,
     /// Program it is for.
     pub program: String,
-    /// Its status: `received`, `attested`, `reviewed`, `sent-back`, `cleared`, `withdrawn`.
+    /// `received`, `attested`, `reviewed`, `sent-back`, `cleared`, `withdrawn`, `quarantined` or `erased`. A quarantine hides
+    /// a withdrawal here, and a legal hold does not show.
     pub state: String,
     /// What it is cleared for.
     pub cleared_for: Vec<String>,
@@ -30,6 +31,20 @@ pub struct SubmissionInfo {
     pub withdrawn: bool,
     /// Its manifests whose files are stored.
     pub manifests: Vec<ManifestInfo>,
+}
+
+/// A submission, with the status that people are shown.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[doc(hidden)]
+pub struct SubmissionShown {
+    #[serde(flatten)]
+    pub submission: SubmissionInfo,
+    /// As `state`, but withdrawn work is always `withdrawn`, and work that a legal hold suspends can be `held`.
+    #[serde(default)]
+    pub status: String,
+    /// `quarantined` and `held`, where they apply besides `status`.
+    #[serde(default)]
+    pub further_statuses: Vec<String>,
 }
 
 /// A manifest whose files are stored.

@@ -112,6 +112,21 @@ pub struct CaseShown {
     /// In a case about personal data, the known contractors whose work it concerns.
     #[serde(default)]
     pub contractors: Vec<ContractorInfo>,
+    /// Sources, extracts and versions of the affected files that the case leaves, as `SUBMISSION SHA256`, for its first
+    /// 100 submissions.
+    #[serde(default)]
+    pub related_files: Vec<String>,
+}
+
+/// A case's list as the service has kept it.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[doc(hidden)]
+pub struct ListKept {
+    #[serde(flatten)]
+    pub list: ListInfo,
+    /// The lines that the service added: sources, extracts and versions of the listed files.
+    #[serde(default)]
+    pub added: Vec<String>,
 }
 
 /// What a case about personal data does to a contractor's name and e-mail address.

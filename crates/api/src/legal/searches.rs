@@ -76,6 +76,14 @@ pub struct ContentSearchRequest {
     pub example: Option<Vec<u64>>,
 }
 
+impl SearchRequest {
+    /// Removes the status `held`, which the service takes separately. Returns whether it was given.
+    #[doc(hidden)]
+    pub fn take_held(&mut self) -> bool {
+        self.state.take_if(|state| state == "held").is_some()
+    }
+}
+
 impl ContentSearchRequest {
     /// A search by these criteria, and optionally by example.
     #[must_use]
@@ -203,6 +211,10 @@ pub struct ContentSearchAnswer {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[doc(hidden)]
     pub reader_failures: Vec<ReaderFailureInfo>,
+    /// The status of each found submission, where it differs from its `state`: `withdrawn` or `held`.
+    #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
+    #[doc(hidden)]
+    pub statuses: std::collections::BTreeMap<Uuid, String>,
 }
 
 impl ContentSearchAnswer {
@@ -214,6 +226,13 @@ impl ContentSearchAnswer {
         unread: Vec<UnreadInfo>,
         other: FoundItemsInfo,
     ) -> Self {
-        Self { search, snippets, unread, other, reader_failures: Vec::new() }
+        Self {
+            search,
+            snippets,
+            unread,
+            other,
+            reader_failures: Vec::new(),
+            statuses: std::collections::BTreeMap::new(),
+        }
     }
 }

@@ -108,6 +108,8 @@ words! {
         DescriptiveException = "descriptive-exception",
         /// The work was made for this submission, and not on the job.
         NotOnTheJob = "not-on-the-job",
+        /// A file is quarantined in a takedown case about another submission.
+        DisputedContent = "disputed-content",
     }
 }
 
@@ -134,7 +136,7 @@ impl Flag {
     /// Whether it is about the files, and not about an answer.
     #[must_use]
     pub const fn is_about_content(self) -> bool {
-        matches!(self, Self::ErasedContent | Self::Duplicate)
+        matches!(self, Self::ErasedContent | Self::Duplicate | Self::DisputedContent)
     }
 
     /// What it means, in English.
@@ -161,6 +163,7 @@ impl Flag {
             Self::Duplicate => "another contractor submitted the same deliverable",
             Self::PersonalData => "the task request contains personal data",
             Self::DescriptiveException => "a clause that describes the work has an exception",
+            Self::DisputedContent => "a file is quarantined in a case about another submission",
             Self::NotOnTheJob => "the work was not done on the job",
         }
     }

@@ -56,6 +56,31 @@ impl Leftovers {
         all.iter().any(|it| matches!(it, Leftover::Remains(_)))
     }
 
+    /// Warns before the consumer signs that nothing was derived from work on which they reported training a model.
+    pub(super) async fn warn_of_models(
+        &self,
+        client: &Client,
+        release: Uuid,
+        deleted: &[Uuid],
+        progress: &crate::Progress,
+    ) {
+        if self.derived != Leftover::None {
+            return;
+        }
+        // A policy may keep consumers from listing their runs, and that must not keep them from confirming.
+        let mut runs = client.all_uses().await.unwrap_or_default();
+        runs.retain(|it| {
+            let has_deleted = |only: &Vec<Uuid>| only.iter().any(|id| deleted.contains(id));
+            it.release.id == release
+                && it.kind == "training"
+                && it.only.as_ref().is_none_or(has_deleted)
+        });
+        let models = std::collections::BTreeSet::from_iter(runs.into_iter().map(|it| it.model));
+        if !models.is_empty() {
+            progress.warn(&crate::Warning::TrainedModels(Vec::from_iter(models)));
+        }
+    }
+
     /// The statements that confirm a deletion. There are none if it was confirmed before and no case waits for it.
     pub(super) async fn confirmations(
         &self,

@@ -174,6 +174,10 @@ impl ReleaseFolder {
         Ok(plan)
     }
 
+    pub(super) const fn purpose(&self) -> attestry_proof::payload::withdrawal::Purpose {
+        self.said.purpose
+    }
+
     /// The release's program and version.
     pub(super) fn name(&self) -> (&str, &str) {
         (self.said.program.as_str(), self.said.version.as_str())

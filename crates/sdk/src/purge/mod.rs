@@ -135,7 +135,9 @@ async fn delete_and_confirm(
     let logged = client.about().await?.size;
     let known = follow(client, &folder, request.state.as_deref()).await?;
     let mut plan = folder.plan(&known, client.origin(), client.format_version())?;
-    plan.decide_superseded(client, folder.name()).await?;
+    let is_cleared =
+        |id| known.words().get(&id).is_some_and(|it| it.allows(Some(folder.purpose())));
+    plan.decide_superseded(client, folder.name(), is_cleared).await?;
     let still_requested = plan.apply_cases(client, folder.release().0).await?;
     plan.apply_holds(client, folder.release().0, &staging).await?;
     plan.require_none_staged(&staging)?;
@@ -181,6 +183,7 @@ async fn delete_and_confirm(
     if let Some(leftovers) = request.leftovers.as_ref().filter(|_| !deleted.is_empty()) {
         progress.check()?;
         staging.require_removable_marker()?;
+        leftovers.warn_of_models(client, folder.release().0, &deleted, progress).await;
         for body in leftovers.confirmations(client, &folder, &deleted, is_unsigned).await? {
             let logged = request.signing.sign(client, body).await?;
             progress.emit(Event::Logged(&logged));

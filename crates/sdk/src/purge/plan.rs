@@ -55,12 +55,14 @@ async fn requested(client: &Client, release: Uuid) -> Result<BTreeSet<Uuid>, Fai
 }
 
 impl PurgePlan {
-    /// Superseded versions are deleted, unless the service says to preserve them, which a status cannot express.
+    /// Old versions of cleared work are deleted, unless the service says to preserve them, which a status cannot express.
     pub(super) async fn decide_superseded(
         &mut self,
         client: &Client,
         (program, version): (&str, &str),
+        is_cleared: impl Fn(Uuid) -> bool,
     ) -> Result<(), Failure> {
+        self.superseded.extend(self.recalled.extract_if(.., |it| is_cleared(it.submission)));
         if self.superseded.is_empty() {
             return Ok(());
         }

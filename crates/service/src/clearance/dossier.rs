@@ -104,7 +104,7 @@ impl ClearanceService {
     }
 
     /// Whether the manifest with this commitment lists any of these files.
-    pub(super) async fn lists_any(
+    pub(crate) async fn lists_any(
         &self,
         submission: Uuid,
         commitment: Hash,

@@ -159,11 +159,10 @@ impl ClearanceService {
             || caller.key.thumbprint() == record.owner
         {
             let is_reviewed = record.current_review().is_some_and(|review| review.accepted);
-            raised.retain(|it| it.flag != Flag::Duplicate || is_reviewed);
-            raised
-                .iter_mut()
-                .filter(|it| it.flag == Flag::Duplicate)
-                .for_each(|it| it.paths.clear());
+            let is_telling =
+                |it: &Raised| matches!(it.flag, Flag::Duplicate | Flag::DisputedContent);
+            raised.retain(|it| !is_telling(it) || is_reviewed);
+            raised.iter_mut().filter(|it| is_telling(it)).for_each(|it| it.paths.clear());
         }
         for raised in &mut raised {
             // Other contractors' submissions are named only to those who may read them.
@@ -221,9 +220,9 @@ impl ClearanceService {
             Action::HandleCases,
             Thing::Program(&record.program),
         )?;
-        match (officer.person, owner.person) {
-            (Some(officer), Some(owner)) if officer != owner => Ok(record),
-            _ => Err(refused(
+        match self.identity.are_two_people(officer, &owner).await? {
+            true => Ok(record),
+            false => Err(refused(
                 "the officer must be on record as a different person from the contractor",
             )),
         }

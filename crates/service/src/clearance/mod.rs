@@ -39,6 +39,8 @@ pub(crate) struct ClearanceService {
     intake: Opaque<Arc<IntakeService>>,
     /// Held while a due decision is made; submissions are sharded over the locks.
     deciding: [tokio::sync::Mutex<()>; 64],
+    /// Held while the copies of claimed content are flagged.
+    followed_claims: tokio::sync::Mutex<duplicates::Followed>,
     /// Renders pages of PDF files.
     pub(crate) drawer: Slot<Arc<PageDrawer>>,
     /// Converts Office documents to PDF, and caches the result.
@@ -72,6 +74,7 @@ impl ClearanceService {
             notifications: Opaque::new(Arc::clone(notifications)),
             intake: Opaque::new(Arc::clone(intake)),
             deciding: std::array::from_fn(|_| tokio::sync::Mutex::new(())),
+            followed_claims: tokio::sync::Mutex::default(),
             drawer: Slot::new(),
             documents: Slot::new(),
             looks: Mutex::new(LruCache::new(show::LOOKS_MAX)),

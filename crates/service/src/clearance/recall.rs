@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use attestry_lifecycle::Released;
 use attestry_proof::{
     payload::{
         Announcement, Payload,
@@ -56,25 +57,13 @@ impl ClearanceService {
         else {
             return Ok(RecallDue::default());
         };
-        let (submission, mut released) = (record.id, store.released_for(record.id).await?);
+        let (submission, released) = (record.id, store.released_for(record.id).await?);
         if released.is_empty() {
             return Ok(RecallDue::default());
         }
         let found = self.kernel.ledger.legal().matters_on(submission).await?;
-        let recall = match (found.holds > 0, record.withdrawn || record.erased) {
-            (true, true) => Some(Vec::new()),
-            (false, true) => None,
-            (is_held, false) => {
-                // Work stays cleared under a hold that only preserves, and a status cannot suspend just one version.
-                let purposes = released.len();
-                released.retain(|it| !is_held || record.cleared.contains(it.purpose));
-                // An empty list tells consumers that something is suspended, although the work is cleared for other purposes.
-                let suspends_part =
-                    released.len() < purposes && record.cleared.iter().next().is_some();
-                Some(self.recalled(record, &released).await?)
-                    .filter(|it| !it.is_empty() || suspends_part)
-            }
-        };
+        let released = self.released_now(record, &released).await?;
+        let recall = attestry_lifecycle::recalls(record.facts(), found.holds > 0, &released);
         let published = self.status_before(submission, LeafIndex(u64::MAX)).await?;
         // The status itself differs where it stood in for a recorded one, until the format version was raised.
         let is_stand_in = published
@@ -90,18 +79,20 @@ impl ClearanceService {
         })
     }
 
-    /// The recalls of a submission that is neither withdrawn nor erased as a whole.
-    async fn recalled(
+    /// Adds what has become of the consent, the clearance and the files since these releases.
+    async fn released_now(
         &self,
         record: &SubmissionRecord,
         released: &[ReleasedFor],
-    ) -> Result<Vec<Recall>, ServiceError> {
+    ) -> Result<Vec<Released>, ServiceError> {
+        // Such work is recalled whatever its statements say, and they may be gone already.
+        let is_gone = record.withdrawn || record.ordered || record.erased;
         let is_all_cleared = released.iter().all(|it| record.cleared.contains(it.purpose));
-        let consented = match is_all_cleared || record.ordered {
+        let consented = match is_all_cleared || is_gone {
             true => None,
             false => Some(self.kernel.statements_about(record.id).await?.consented()),
         };
-        let affected = match released.iter().any(|it| it.taken_down.is_some()) && !record.ordered {
+        let affected = match released.iter().any(|it| it.taken_down.is_some()) && !is_gone {
             true => self.releases_with_erased_files(record.id).await?,
             false => None,
         };
@@ -109,14 +100,14 @@ impl ClearanceService {
             Some(all) => all.iter().filter(|of| of.purpose == it.purpose).map(|of| of.index).max(),
             None => it.taken_down,
         };
-        let recall = |it: &ReleasedFor| {
-            // The statements of what is being erased may be gone already, and so will be all of it.
-            let is_refused =
-                record.ordered || consented.is_some_and(|set| !set.contains(it.purpose));
-            let newest = if is_refused { Some(it.newest) } else { taken_down(it) };
-            Some(Recall { purpose: it.purpose, before: newest?.0 + 1 })
+        let now = |it: &ReleasedFor| Released {
+            purpose: it.purpose,
+            newest: it.newest.0,
+            taken_down: taken_down(it).map(|index| index.0),
+            is_cleared: record.cleared.contains(it.purpose),
+            is_consented: consented.is_none_or(|set| set.contains(it.purpose)),
         };
-        Ok(released.iter().filter_map(recall).collect())
+        Ok(released.iter().map(now).collect())
     }
 
     /// The releases that delivered an erased file of a submission; `None` if a takedown concerns more than that.

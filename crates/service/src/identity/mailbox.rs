@@ -1,4 +1,4 @@
-//! Telling whether two spellings of an e-mail address reach one mailbox.
+//! Whether two keys belong to one person, across programs and spellings of a mailbox.
 
 use attestry_store::ledger::KeyRecord;
 use unicode_normalization::UnicodeNormalization as _;
@@ -53,6 +53,30 @@ impl IdentityService {
     ) -> Result<bool, ServiceError> {
         let first = self.mailbox_of(first).await?;
         Ok(first.is_some() && first == self.mailbox_of(second).await?)
+    }
+
+    /// Whether two keys are known to belong to one person: by their record, by a replacement, or by their mailbox.
+    pub(crate) async fn is_same_person(
+        &self,
+        first: &KeyRecord,
+        second: &KeyRecord,
+    ) -> Result<bool, ServiceError> {
+        let (one, other) = (first.key.thumbprint(), second.key.thumbprint());
+        Ok(one == other
+            || first.person.is_some() && first.person == second.person
+            || first.replaces == Some(other)
+            || second.replaces == Some(one)
+            || self.share_mailbox(first, second).await?)
+    }
+
+    /// Whether two keys are known to belong to different people. An unknown holder could be anyone.
+    pub(crate) async fn are_two_people(
+        &self,
+        first: &KeyRecord,
+        second: &KeyRecord,
+    ) -> Result<bool, ServiceError> {
+        let are_known = first.person.is_some() && second.person.is_some();
+        Ok(are_known && !self.is_same_person(first, second).await?)
     }
 
     /// Refuses a review of work that came from the reviewer's own mailbox.

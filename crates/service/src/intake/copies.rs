@@ -39,6 +39,27 @@ impl IntakeService {
         Ok(holders)
     }
 
+    /// The submissions that list any of these files in any version. It waits as [`Self::holders`] does.
+    pub(crate) async fn listing_any(
+        &self,
+        files: &[Hash],
+    ) -> Result<std::collections::HashSet<Uuid>, ServiceError> {
+        self.catch_up().await?;
+        let found = self.kernel.ledger.search().having_any(&self.file_terms(files).await?).await?;
+        Ok(found.into_iter().map(|(_, submission)| submission).collect())
+    }
+
+    /// Up to `limit` submissions that list a file, however many there are.
+    pub(crate) async fn some_listing(
+        &self,
+        file: Hash,
+        limit: u32,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        self.catch_up().await?;
+        let terms = self.file_terms(&[file]).await?;
+        Ok(self.kernel.ledger.search().find(&terms, None, limit).await?)
+    }
+
     /// Flags stored files, and makes a decision due for each submission with a new flag; returns those.
     pub(crate) async fn flag(&self, files: Vec<FlaggedFile>) -> Result<Vec<Uuid>, ServiceError> {
         let Some(store) = self.duplicates() else { return Ok(Vec::new()) };

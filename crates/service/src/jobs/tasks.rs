@@ -69,6 +69,9 @@ impl Service {
             if let Err(error) = Box::pin(self.legal.follow_revocations()).await {
                 setback::note("work could not be suspended after a revocation", &error);
             }
+            if let Err(error) = Box::pin(self.clearance.follow_claims()).await {
+                setback::note("copies of quarantined content could not be flagged", &error);
+            }
             let is_behind = self.clearance.publish_due().await?;
             // Only once all of a large change is published, so that few notices cover it.
             if !is_behind && let Err(error) = self.releases.notify_consumers().await {

@@ -1,4 +1,4 @@
-//! Journals what a restore must not undo: withdrawals, legal holds, key changes, quarantines and amendments.
+//! Journals what a restore must not undo: withdrawals, legal holds, key changes, quarantines, amendments and downloads.
 //!
 //! A record is durable before its entry is committed, because from then on any node may acknowledge the entry. If the
 //! entry is refused, a second record says so. Payloads are encrypted as in the ledger, under keys that backups have.
@@ -93,6 +93,7 @@ const fn is_restated(effect: &Effect) -> bool {
             | Effect::ReleaseHold(_)
             | Effect::EnrolKey { .. }
             | Effect::RevokeKey(_)
+            | Effect::Consumer(attestry_store::releases::uses::ConsumerChange::TookAlong { .. })
     )
 }
 
@@ -188,13 +189,15 @@ impl Kernel {
     }
 
     async fn statement_record(&self, candidate: &Candidate) -> Result<Safeguard, ServiceError> {
-        let is_hold = |it: &Effect| matches!(it, Effect::PlaceHold { .. } | Effect::ReleaseHold(_));
+        let has_own_key = |it: &Effect| {
+            matches!(it, Effect::PlaceHold { .. } | Effect::ReleaseHold(_) | Effect::Consumer(_))
+        };
         let digest = candidate.payload_digest;
         let (payload, under) = match &candidate.payload {
             StoredPayload::Public(bytes) => (bytes.clone(), None),
-            // A hold's own key may be newer than the backup. This one is made at the first start.
+            // The key of a hold or a download may be newer than the backup. This one is made at the first start.
             StoredPayload::Sealed { under: Some(hold), body }
-                if candidate.effects.iter().any(is_hold) =>
+                if candidate.effects.iter().any(has_own_key) =>
             {
                 let plain =
                     open_payload(&self.vault.existing_key(*hold).await?, *hold, &digest, body)?;

@@ -162,6 +162,19 @@ impl StatementsAbout {
         back.fold(consented, |left, (_, purposes)| left.without(*purposes))
     }
 
+    /// The withdrawal of single purposes that left none.
+    pub(crate) fn last_purpose_withdrawn(&self) -> Option<LeafIndex> {
+        let told = self.newest.get(&AttestationKind::OwnWork)?;
+        let Payload::OwnWork(said) = &told.payload else { return None };
+        let mut left: PurposeSet = said.body().consent.granted().collect();
+        let mut since = self.taken_back.iter().filter(|(index, _)| *index > told.index);
+        let last = since.find(|(_, purposes)| {
+            left = left.without(*purposes);
+            left.is_empty()
+        });
+        last.map(|(index, _)| *index)
+    }
+
     /// The newest statement about effort.
     pub(crate) fn effort(&self) -> Option<&Effort> {
         match &self.newest.get(&AttestationKind::Effort)?.payload {

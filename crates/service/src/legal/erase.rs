@@ -163,8 +163,9 @@ impl LegalService {
         Box::pin(self.order_copies_in_drafts(orders)).await?;
         let journal = self.kernel.log.journal().records()?;
         let targets: Vec<&ConcernedSubmission> = orders.iter().map(|order| &order.target).collect();
-        let left = self.destroy(&journal, targets).await?;
+        let mut left = self.destroy(&journal, targets.clone()).await?;
         self.kernel.await_purge().await?;
+        left.extend(self.still_readable(&targets).await?);
         let counted = orders.iter().zip(counts);
         let erased: Vec<_> =
             counted.filter(|(order, _)| !left.contains(&order.target.submission)).collect();

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use attestry_export::erasure::Certificate;
+use attestry_export::erasure::{Certificate, Findings};
 use attestry_log::Logged;
 use attestry_proof::{
     hash::Hash,
@@ -76,6 +76,21 @@ delegate_detailed! {
         example: Option<&'a crate::intake::sketch::Sketch>,
         stated: &'a Stated,
     ) -> ContentSearched;
+    #[doc(hidden)]
+    async fn search_content_among(
+        &'a self,
+        officer: &'a KeyRecord,
+        criteria: (&'a LookedFor, bool),
+        example: Option<&'a crate::intake::sketch::Sketch>,
+        stated: &'a Stated,
+    ) -> ContentSearched;
+    #[doc(hidden)]
+    async fn search_sealed_among(
+        &'a self,
+        officer: &'a KeyRecord,
+        criteria: (&'a LookedFor, bool),
+        stated: &'a Stated,
+    ) -> Searched;
     async fn search_sealed(
         &'a self,
         officer: &'a KeyRecord,
@@ -111,20 +126,20 @@ delegate! {
     ) -> Result<AttachedFile, ServiceError>;
     async fn case_by_link(&'a self, secret: &'a str) -> Result<FollowedCase, ServiceError>;
     #[doc(hidden)]
-    async fn certificate_by_link(&'a self, secret: &'a str) -> Result<Certificate, ServiceError>;
+    async fn checked_certificate_by_link(&'a self, secret: &'a str) -> Result<(Certificate, Findings), ServiceError>;
     #[doc(hidden)]
-    async fn certificate_of_case(
+    async fn checked_certificate_of_case(
         &'a self,
         caller: &'a KeyRecord,
         case: Uuid,
-    ) -> Result<Certificate, ServiceError>;
+    ) -> Result<(Certificate, Findings), ServiceError>;
     #[doc(hidden)]
-    async fn certificate_of_submission(
+    async fn checked_certificate_of_submission(
         &'a self,
         caller: &'a KeyRecord,
         submission: Uuid,
         case: Uuid,
-    ) -> Result<Certificate, ServiceError>;
+    ) -> Result<(Certificate, Findings), ServiceError>;
     async fn require_link(&'a self, secret: &'a str) -> Result<(), ServiceError>;
     async fn answer_by_link(
         &'a self,
@@ -137,6 +152,13 @@ delegate! {
         caller: &'a KeyRecord,
         case: Uuid,
     ) -> Result<Option<String>, ServiceError>;
+    #[doc(hidden)]
+    async fn keep_completed_list(
+        &'a self,
+        caller: &'a KeyRecord,
+        case: Uuid,
+        bytes: Vec<u8>,
+    ) -> Result<(Concerned, Vec<(Uuid, Hash)>), ServiceError>;
     async fn keep_list(
         &'a self,
         caller: &'a KeyRecord,
@@ -388,5 +410,35 @@ impl Service {
 
     pub fn ground_titles(&self) -> Result<Vec<(String, String)>, ServiceError> {
         self.legal.ground_titles()
+    }
+}
+
+/// The certificates without what the service found when it checked them.
+#[doc(hidden)]
+impl Service {
+    pub fn certificate_by_link<'a>(
+        &'a self,
+        secret: &'a str,
+    ) -> BoxFuture<'a, Result<Certificate, ServiceError>> {
+        Box::pin(async move { Ok(self.checked_certificate_by_link(secret).await?.0) })
+    }
+
+    pub fn certificate_of_case<'a>(
+        &'a self,
+        caller: &'a KeyRecord,
+        case: Uuid,
+    ) -> BoxFuture<'a, Result<Certificate, ServiceError>> {
+        Box::pin(async move { Ok(self.checked_certificate_of_case(caller, case).await?.0) })
+    }
+
+    pub fn certificate_of_submission<'a>(
+        &'a self,
+        caller: &'a KeyRecord,
+        submission: Uuid,
+        case: Uuid,
+    ) -> BoxFuture<'a, Result<Certificate, ServiceError>> {
+        Box::pin(async move {
+            Ok(self.checked_certificate_of_submission(caller, submission, case).await?.0)
+        })
     }
 }

@@ -31,7 +31,7 @@ use crate::{
     identity::enroll::OPERATIONS,
     kernel::{
         access::Stated,
-        authorize::{Action, Thing},
+        authorize::{Action, Refusal, Thing},
         judgement::Judgement,
         own_ids::require_own_id,
         read::no_submission,
@@ -350,9 +350,38 @@ impl LegalService {
             let reason = "it was released before".into();
             return Err(ServiceError::Malformed { what: "hold", reason });
         }
+        if self.is_held_party(key, &record).await? {
+            return Err(ServiceError::Forbidden(Box::new(Refusal {
+                action: Action::PlaceHold,
+                bundle: self.kernel.policies().digest(),
+                rules: vec!["release-by-another-person".to_owned()],
+                says: "this legal hold is on you or your work, so another officer must release it"
+                    .into(),
+            })));
+        }
         let mut effects = vec![Effect::ReleaseHold(hold)];
         effects.extend(self.tell_of_release(&record).await?);
         Ok((vec![Precondition::HoldInPlace { hold }], effects))
+    }
+
+    /// Whether a hold singles out an officer or their work. One on a whole program does not.
+    async fn is_held_party(
+        &self,
+        officer: &KeyRecord,
+        hold: &HoldRecord,
+    ) -> Result<bool, ServiceError> {
+        let named = match self.said_of(hold).await?.map(|said| said.scope) {
+            Some(HoldScope::Program) => return Ok(false),
+            Some(HoldScope::Contractor(key)) => Some(key.0),
+            scope => scope.as_ref().and_then(keeper_of),
+        };
+        if let Some(key) = named
+            && self.identity.is_same_person(officer, &*self.kernel.key(key).await?).await?
+        {
+            return Ok(true);
+        }
+        let Some(store) = self.kernel.ledger.legal().coverage() else { return Ok(false) };
+        self.owns_any(officer, &store.covered(hold.id, u32::MAX).await?).await
     }
 
     /// The hold, if the caller may place such.

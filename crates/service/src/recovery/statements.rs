@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use attestry_proof::payload::access::Access;
 use attestry_proof::{
     cose::{SignedStatement, Subject},
     hash::Hash,
@@ -13,6 +14,7 @@ use attestry_proof::{
         withdrawal::{Scope, Withdrawal},
     },
 };
+use attestry_store::releases::uses::ConsumerChange;
 use attestry_store::{
     ledger::{Candidate, Effect, KeyRecord, Precondition, Roles, StoredPayload},
     legal::Held,
@@ -117,12 +119,12 @@ impl Service {
             if_allowed(kernel.key(header.issuer).await)?.filter(|key| key.revoked.is_none());
         // The guard's storage is not trusted to enroll keys or to speak for members.
         match (&signer, under) {
-            (_, None) => {
+            _ if under.is_none() || matches!(payload, Payload::Access(_)) => {
                 let present = || kernel.log.signers().service.public_key();
                 statement.verify(&kernel.log.service_key(header.issuer).unwrap_or_else(present))?;
             }
-            (Some(signer), Some(_)) => statement.verify(&signer.key)?,
-            (None, Some(_)) => {}
+            (Some(signer), _) => statement.verify(&signer.key)?,
+            _ => {}
         }
         let mut events = 0;
         let (judged, count) = match (&payload, header.subject) {
@@ -154,6 +156,7 @@ impl Service {
                 }
                 (judged, &mut recovered.holds)
             }
+            (Payload::Access(said), _) => (self.download(said.body()).await?, &mut events),
             (Payload::HoldRelease(said), _) => {
                 let judged = match signer {
                     Some(key) => {
@@ -199,6 +202,16 @@ impl Service {
             _ => {}
         }
         Ok(())
+    }
+
+    /// Its recipient still has the copy, so later cases must reach them.
+    async fn download(&self, said: &Access) -> Result<Option<Judgement>, ServiceError> {
+        let release = self.kernel.ledger.uses().release_with(said.subject.0).await?;
+        let holder = if_allowed(self.identity.latest_key(said.by.0).await)?;
+        let (Some(_), Some(holder)) = (release, holder) else { return Ok(None) };
+        let change =
+            ConsumerChange::TookAlong { release: said.subject.0, holder: holder.key.thumbprint() };
+        Ok(Some((vec![], vec![Effect::Consumer(change)])))
     }
 
     /// A replacement for a lost key is left out: its approvals are lost, and officers give them again.

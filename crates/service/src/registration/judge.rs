@@ -395,7 +395,18 @@ impl RegistrationService {
         let action = if accepted { Action::Review } else { Action::SendBack };
         let (record, owner) = self.kernel.submission_for(key, action, submission).await?;
         self.clearance.identity.require_other_mailbox(key, &owner, action).await?;
-        require_read(submission, &self.kernel.statements_about(submission).await?, said)?;
+        match require_read(submission, &self.kernel.statements_about(submission).await?, said) {
+            // Its reviewer could not have read the statements.
+            Err(ServiceError::ReviewOutdated { .. }) if record.held => {
+                return Err(ServiceError::Forbidden(Box::new(crate::kernel::authorize::Refusal {
+                    action,
+                    bundle: self.kernel.policies().digest(),
+                    rules: vec!["review-paused".to_owned()],
+                    says: "the review of this submission is paused until a legal hold on it is released".into(),
+                })));
+            }
+            read => read?,
+        }
         let owner_valid = Precondition::Key { thumbprint: record.owner, version: owner.version };
         let nothing_since = Precondition::LastSaid { submission, at: record.said };
         let reviewer = key.key.thumbprint();

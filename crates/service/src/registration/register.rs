@@ -205,6 +205,9 @@ impl RegistrationService {
             FollowUp::MoveCase(case) => {
                 left_for_later(case, self.legal.follow_said_in(case).await);
             }
+            FollowUp::Claims(case) => {
+                left_for_later(case, Box::pin(self.clearance.follow_claims()).await);
+            }
             FollowUp::Recall(case) => {
                 let published = Box::pin(self.legal.publish_recalls(case, RECALLS_AT_ONCE));
                 left_for_later(case, published.await);
@@ -274,6 +277,8 @@ enum FollowUp {
     MoveCase(Uuid),
     /// Publish the recalls of a case that now asks recipients to delete its content.
     Recall(Uuid),
+    /// Copies of what a case quarantines are flagged, or released.
+    Claims(Uuid),
 }
 
 /// Recalls that are published before an officer's step is acknowledged; the rest follow in the background.
@@ -293,6 +298,7 @@ fn needs_follow_up(effect: &Effect) -> Option<FollowUp> {
             Some(FollowUp::MoveCase(*case))
         }
         Effect::MoveCase { case, to: CaseState::Propagating, .. } => Some(FollowUp::Recall(*case)),
+        Effect::MoveCase { case, .. } => Some(FollowUp::Claims(*case)),
         _ => None,
     }
 }

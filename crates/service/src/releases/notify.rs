@@ -54,6 +54,12 @@ const fn wording(change: Change) -> (&'static str, &'static str, &'static str) {
             "They are suspended. Stop using them now, and keep every copy: do not delete or change them. You will be\n\
              told if they are cleared again or recalled.",
         ),
+        Some(Restriction::Recalled) if change.is_deferred => (
+            "release-recalled",
+            "Recalled: do not use these submissions, but preserve your copies for now",
+            "They are recalled, and may no longer be used. Keep every copy while the page of the release shows\n\
+             them as suspended, and delete them once it shows them as recalled.",
+        ),
         Some(Restriction::Recalled) => (
             "release-recalled",
             "Recalled: delete your copies of these submissions",
@@ -242,7 +248,9 @@ impl ReleasesService {
         if let Some(person) = self.kernel.key(recipient).await?.person
             && let Some(profile) = self.identity.profile(person).await?
         {
-            let request = if change.restriction == Some(Restriction::Recalled) {
+            let request = if change.restriction == Some(Restriction::Recalled)
+                && !change.is_deferred
+            {
                 let link = link_in(&release.program, "/removals");
                 format!(
                     "\n\nIf a deletion request for them was paused, it is open again. Confirm it here:\n\n{link}"

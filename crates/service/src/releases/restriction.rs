@@ -1,43 +1,13 @@
 //! Why a member of a release may not be used. Pages and e-mails share this answer.
 
-use attestry_proof::payload::{Payload, recall::Disposition};
+pub use attestry_lifecycle::Restriction;
+use attestry_lifecycle::Version;
+use attestry_proof::{hash::Hash, payload::recall::Disposition};
 use attestry_store::releases::ReleaseRecord;
 use uuid::Uuid;
 
 use super::ReleasesService;
-use crate::ServiceError;
-
-/// A [`Disposition`], or the one restriction that a public status cannot express.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Restriction {
-    /// Copies must be preserved.
-    Suspended,
-    /// Copies must be deleted.
-    Recalled,
-    /// The submission is cleared with other files than the release has.
-    Superseded,
-}
-
-impl Restriction {
-    /// Its name.
-    #[must_use]
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Suspended => "suspended",
-            Self::Recalled => "recalled",
-            Self::Superseded => "superseded",
-        }
-    }
-}
-
-impl From<Disposition> for Restriction {
-    fn from(disposition: Disposition) -> Self {
-        match disposition {
-            Disposition::Suspended => Self::Suspended,
-            Disposition::Recalled => Self::Recalled,
-        }
-    }
-}
+use crate::{ServiceError, clearance::review::current_lists};
 
 impl ReleasesService {
     /// The current restriction on a member of a release that the caller was shown.
@@ -48,48 +18,62 @@ impl ReleasesService {
     ) -> Result<Option<Restriction>, ServiceError> {
         let now =
             self.clearance.disposition_now(submission, release, Disposition::Suspended).await?;
-        let restriction = self.restriction_given(now, submission, release).await?;
-        let is_deferred = self.is_deferred(restriction, submission).await?;
-        Ok(if is_deferred { Some(Restriction::Suspended) } else { restriction })
+        let version = self.version_in(release, submission, now).await?;
+        let is_held = self.kernel.destroyer().is_held(submission).await?;
+        Ok(attestry_lifecycle::restriction(now, version, is_held))
     }
 
-    /// Whether a superseded version must be kept for now. A hold covers every version, and one that only preserves
-    /// publishes no status.
+    /// Whether a legal hold defers a deletion. A hold covers every version, and one that only preserves may publish no
+    /// status.
     pub(super) async fn is_deferred(
         &self,
         restriction: Option<Restriction>,
         submission: Uuid,
     ) -> Result<bool, ServiceError> {
-        Ok(restriction == Some(Restriction::Superseded)
+        Ok(restriction.is_some_and(Restriction::deletes)
             && self.kernel.destroyer().is_held(submission).await?)
     }
 
-    /// The restriction on a member with this published disposition.
+    /// The restriction on a member with this published disposition, if no hold defers it.
     pub(super) async fn restriction_given(
         &self,
         published: Option<Disposition>,
         submission: Uuid,
         release: &ReleaseRecord,
     ) -> Result<Option<Restriction>, ServiceError> {
-        if let Some(disposition) = published {
-            return Ok(Some(disposition.into()));
+        let version = self.version_in(release, submission, published).await?;
+        Ok(attestry_lifecycle::restriction(published, version, false))
+    }
+
+    /// The version matters only if no disposition is published.
+    async fn version_in(
+        &self,
+        release: &ReleaseRecord,
+        submission: Uuid,
+        published: Option<Disposition>,
+    ) -> Result<Version, ServiceError> {
+        if published.is_some() {
+            return Ok(Version::Current);
         }
         let previous = submission.as_u128().checked_sub(1).map(Uuid::from_u128);
         let found = self.members_after(release.id, previous, 1).await?.pop();
         let Some(found) = found.filter(|it| it.member.submission == submission && !it.current)
         else {
-            return Ok(None);
+            return Ok(Version::Current);
         };
         // An amendment ends the clearance before its status is published.
         let stored = self.kernel.ledger.submission(submission).await?;
         if !stored.is_some_and(|it| it.cleared.contains(release.purpose)) {
-            return Ok(None);
+            return Ok(Version::Current);
         }
-        let released = [found.member.request, found.member.deliverable];
-        let about = self.kernel.statements_about(submission).await?;
-        let differs = about.newest().into_iter().any(|(.., payload)| {
-            matches!(payload, Payload::Manifest(list) if !released.contains(&list.body().commitment.0))
-        });
-        Ok(differs.then_some(Restriction::Superseded))
+        let released: [Hash; 2] = [found.member.request, found.member.deliverable];
+        let current = current_lists(&self.kernel.statements_about(submission).await?);
+        Ok(if current.iter().all(|it| released.contains(it)) {
+            Version::Current
+        } else if self.intake.list_same_files(submission, &released, &current).await? {
+            Version::Relisted
+        } else {
+            Version::Replaced
+        })
     }
 }

@@ -13,7 +13,7 @@ pub struct FlaggedFile {
     pub submission: Uuid,
     /// SHA-256 of the file; in this port, the name under which the vault recorded it instead.
     pub sha256: Hash,
-    /// [`Flag::Duplicate`] or [`Flag::ErasedContent`].
+    /// A flag that [is about content](Flag::is_about_content).
     pub flag: Flag,
     /// A submission that has or had the same bytes, if one is known.
     pub other: Option<Uuid>,

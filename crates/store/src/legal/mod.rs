@@ -12,6 +12,8 @@ pub mod parties;
 pub mod persons;
 pub mod recipients;
 pub mod retention;
+#[doc(hidden)]
+pub mod scope;
 pub mod search;
 
 use attestry_proof::{
@@ -186,6 +188,12 @@ pub struct ErasureCounts {
 pub trait Legal: Send + Sync {
     /// Duplicates and bans. With `None`, the default, no duplicate is found and no ban can be lifted.
     fn duplicates(&self) -> Option<&dyn Duplicates> {
+        None
+    }
+
+    /// How far cases reach. With `None`, the default, a quarantine blocks no copy, and a case recalls every release.
+    #[doc(hidden)]
+    fn scope(&self) -> Option<&dyn scope::Scope> {
         None
     }
 

@@ -29,6 +29,12 @@ pub trait Notices: Send + Sync {
     /// Valid keys of legal officers and administrators, in order of enrolment.
     fn staff(&self) -> BoxFuture<'_, Result<Vec<Thumbprint>, StoreError>>;
 
+    /// The program that a notice was last referred to.
+    #[doc(hidden)]
+    fn referral_of(&self, _case: Uuid) -> BoxFuture<'_, Result<Option<String>, StoreError>> {
+        Box::pin(async { Ok(None) })
+    }
+
     /// Programs that have submissions, at most two.
     fn programs_in_use(&self) -> BoxFuture<'_, Result<Vec<String>, StoreError>>;
 

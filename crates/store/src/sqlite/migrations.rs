@@ -60,6 +60,7 @@ pub(crate) fn ledger() -> Migrator {
         "0040_originals",
         "0041_status_counts",
         "0042_format_version",
+        "0043_case_scope",
     )
 }
 

@@ -147,10 +147,9 @@ async fn has_responded(app: &AppState, key: &KeyRecord, record: &SubmissionRecor
     !cases.is_empty() && cases.iter().all(|case| !case.objected.is_empty() && case.form.is_none())
 }
 
-/// The status that the contractor sees. Their withdrawal opens a case that quarantines the work, which is no claim against them.
+/// The status that the contractor sees: a flag that only they can correct counts before the review.
 pub(super) fn own_status(record: &SubmissionRecord, has_blocking_flag: bool) -> &'static str {
     match record.state() {
-        Status::Quarantined if record.withdrawn => "withdrawn",
         Status::Attested | Status::Reviewed if has_blocking_flag && !record.held => "uncleared",
         _ => status(record),
     }

@@ -251,12 +251,9 @@ pub(crate) async fn reread(
     Ok(Redirect::to(&format!("/submissions/{id}{query}")))
 }
 
-/// The status that pages show. A legal hold suspends clearance, whatever the review said.
+/// The status that pages show.
 pub(crate) fn status(record: &SubmissionRecord) -> &'static str {
-    match record.state() {
-        Standing::Attested | Standing::Reviewed | Standing::Cleared if record.held => "held",
-        state => state.as_str(),
-    }
+    record.facts().status().as_str()
 }
 
 /// What it consists of, with the files of those lists that the reader can open.

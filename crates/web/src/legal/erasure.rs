@@ -1,7 +1,7 @@
 //! Downloads of the certificate of erasure.
 
 use attestry_api::problem::Problem;
-use attestry_export::erasure::Certificate;
+use attestry_export::erasure::{Certificate, Findings};
 use attestry_http::{App, open::FilesNotices, routes::intake::submissions::submission_id};
 use axum::{
     extract::{Path, State},
@@ -18,7 +18,7 @@ pub(crate) async fn for_claimant(
     _: FilesNotices,
     Path(secret): Path<String>,
 ) -> Result<Response, Problem> {
-    download(app.service.certificate_by_link(&secret).await?).await
+    download(app.service.checked_certificate_by_link(&secret).await?).await
 }
 
 /// `GET /cases/{id}/erasure.pdf`.
@@ -29,7 +29,7 @@ pub(crate) async fn for_officer(
 ) -> Result<Response, Problem> {
     let case = case_id(&case)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    download(app.service.certificate_of_case(&member.caller.key, case).await?).await
+    download(app.service.checked_certificate_of_case(&member.caller.key, case).await?).await
 }
 
 /// `GET /submissions/{id}/cases/{case}/erasure.pdf`.
@@ -40,16 +40,17 @@ pub(crate) async fn for_contractor(
 ) -> Result<Response, Problem> {
     let (id, case) = (submission_id(&id)?, case_id(&case)?);
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    download(app.service.certificate_of_submission(&member.caller.key, id, case).await?).await
+    download(app.service.checked_certificate_of_submission(&member.caller.key, id, case).await?)
+        .await
 }
 
 fn case_id(text: &str) -> Result<Uuid, Problem> {
     text.parse().map_err(|_| Problem::not_found("there is no case with this ID"))
 }
 
-async fn download(certificate: Certificate) -> Result<Response, Problem> {
+async fn download((certificate, findings): (Certificate, Findings)) -> Result<Response, Problem> {
     let name = format!("attachment; filename=\"erasure-{}.pdf\"", certificate.case);
-    let typeset = tokio::task::spawn_blocking(move || certificate.to_pdf()).await;
+    let typeset = tokio::task::spawn_blocking(move || certificate.to_pdf_with(&findings)).await;
     let file = typeset.map_err(|error| failed(&error))?.map_err(|error| failed(&error))?;
     let headers = [
         (header::CONTENT_TYPE, "application/pdf".to_owned()),

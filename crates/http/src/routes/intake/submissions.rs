@@ -3,7 +3,7 @@
 use attestry_api::{
     intake::submissions::{
         CustodyInfo, FailedFileInfo, ManifestInfo, ManifestRequest, ProfileInfo, RecordInfo,
-        RereadInfo, SubmissionInfo, UNANSWERED_HEADER,
+        RereadInfo, SubmissionInfo, SubmissionShown, UNANSWERED_HEADER,
     },
     problem::Problem,
 };
@@ -127,7 +127,7 @@ async fn list(
     get, path = "/api/v1/submissions/{id}", operation_id = "show_submission", tag = "Submissions",
     params(("id" = Uuid, Path, description = "Submission")),
     responses(
-        (status = 200, body = SubmissionInfo, description = "The submission"),
+        (status = 200, body = SubmissionShown, description = "The submission"),
         (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
     ),
@@ -137,11 +137,15 @@ async fn show(
     State(app): App,
     Path(id): Path<String>,
     caller: Caller,
-) -> Result<Json<SubmissionInfo>, Problem> {
+) -> Result<Json<SubmissionShown>, Problem> {
     let id = submission_id(&id)?;
     let (record, _) = app.service.submission_for(&caller.key, Action::ReadSubmission, id).await?;
     let manifests = app.service.ledger().manifests_of(id).await.map_err(ServiceError::from)?;
-    Ok(Json(info(&record, &manifests)))
+    Ok(Json(SubmissionShown {
+        submission: info(&record, &manifests),
+        status: record.facts().status().as_str().to_owned(),
+        further_statuses: record.facts().further_statuses().map(|it| it.as_str().into()).collect(),
+    }))
 }
 
 #[derive(Deserialize, IntoParams)]

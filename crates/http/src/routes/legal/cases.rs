@@ -1,5 +1,6 @@
 //! Takedown cases, for the officers who handle them.
 
+use attestry_api::legal::cases::ListKept;
 use attestry_api::{
     legal::cases::{
         CaseInfo, CaseOpenedInfo, CaseShown, ContractorInfo, ListInfo, OpenCaseRequest,
@@ -126,25 +127,33 @@ async fn show(
     let contractors = contractors
         .map(|it| ContractorInfo { key: it.key.to_string(), identity: it.identity.as_str().into() })
         .collect();
+    let related_files = lines_of(&app.service.other_versions(&told.concerned).await?);
     Ok(Json(CaseShown {
         details: told.into(),
         duplicate_submissions,
         without_address,
         contractors,
+        related_files,
     }))
+}
+
+fn lines_of(files: &[(Uuid, attestry_proof::hash::Hash)]) -> Vec<String> {
+    files.iter().map(|(submission, file)| format!("{submission} {file}")).collect()
 }
 
 /// Upload the list of content that a case affects, for a step to refer to (legal officers): one
 /// SUBMISSION or SUBMISSION SHA256 per line, sorted, each ending in a line feed.
+///
+/// The sources, extracts and versions of newly listed files are added. A line `-SUBMISSION SHA256` excludes one.
 #[utoipa::path(
     put, path = "/api/v1/cases/{id}/list", operation_id = "keep_case_list", tag = "Takedown",
     request_body(content((String = "text/plain"), (Vec<u8> = "application/octet-stream"))),
     params(("id" = Uuid, Path, description = "Case")),
     responses(
-        (status = 201, body = ListInfo, description = "The reference to the list, for use in a case step"),
+        (status = 201, body = ListKept, description = "The reference to the list, for use in a case step"),
         (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 404, body = Problem, description = "Case or submission not found or not visible to the caller"),
-        (status = 422, body = Problem, description = "Invalid list format"),
+        (status = 422, body = Problem, description = "Invalid list format, or a file that its submission does not have"),
     ),
     security(("request-token" = []))
 )]
@@ -152,8 +161,9 @@ async fn keep_list(
     State(app): App,
     Path(id): Path<String>,
     body: SignedBody,
-) -> Result<(StatusCode, Json<ListInfo>), Problem> {
-    let named = app.service.keep_list(&body.key, case_id(&id)?, body.bytes.to_vec()).await?;
+) -> Result<(StatusCode, Json<ListKept>), Problem> {
+    let (named, added) =
+        app.service.keep_completed_list(&body.key, case_id(&id)?, body.bytes.to_vec()).await?;
     let list = ListInfo { count: named.count, sha256: named.sha256.0.to_hex() };
-    Ok((StatusCode::CREATED, Json(list)))
+    Ok((StatusCode::CREATED, Json(ListKept { list, added: lines_of(&added) })))
 }

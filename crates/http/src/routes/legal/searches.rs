@@ -39,8 +39,10 @@ async fn search(
     body: SignedBody,
 ) -> Result<Json<SearchAnswer>, Problem> {
     let stated = purpose.stated_in(body.session.as_ref())?;
-    let looked_for = json_body::<SearchRequest>(&body.bytes)?.looked_for()?;
-    let searched = app.service.detailed().search_sealed(&body.key, &looked_for, &stated).await?;
+    let mut request = json_body::<SearchRequest>(&body.bytes)?;
+    let (is_held, looked_for) = (request.take_held(), request.looked_for()?);
+    let criteria = (&looked_for, is_held);
+    let searched = app.service.detailed().search_sealed_among(&body.key, criteria, &stated).await?;
     Ok(Json(searched.into()))
 }
 
@@ -64,8 +66,10 @@ async fn search_content(
     body: SignedBody,
 ) -> Result<Json<ContentSearchAnswer>, Problem> {
     let stated = purpose.stated_in(body.session.as_ref())?;
-    let (looked_for, example) = json_body::<ContentSearchRequest>(&body.bytes)?.looked_for()?;
+    let mut request = json_body::<ContentSearchRequest>(&body.bytes)?;
+    let (is_held, (looked_for, example)) = (request.search.take_held(), request.looked_for()?);
+    let criteria = (&looked_for, is_held);
     let searched =
-        app.service.detailed().search_content(&body.key, &looked_for, example.as_ref(), &stated);
+        app.service.detailed().search_content_among(&body.key, criteria, example.as_ref(), &stated);
     Ok(Json(searched.await?.into()))
 }

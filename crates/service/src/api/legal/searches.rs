@@ -65,12 +65,18 @@ impl From<ContentSearched> for ContentSearchAnswer {
             path: it.file.path,
             reason: it.file.failure.to_string(),
         };
+        let status = |Found(record): &Found| {
+            let status = record.facts().status().as_str();
+            (status != record.state().as_str()).then(|| (record.id, status.to_owned()))
+        };
+        let statuses = searched.searched.found.iter().filter_map(status).collect();
         let mut answer = Self::new(
             searched.searched.into(),
             searched.snippets.into_iter().map(snippet).collect(),
             searched.unread.into_iter().map(unread).collect(),
             FoundItemsInfo::new(items, searched.items.total, searched.items.unread),
         );
+        answer.statuses = statuses;
         answer.reader_failures = searched.failures.into_iter().map(failure).collect();
         answer
     }
@@ -101,7 +107,8 @@ impl ParseInto<LookedFor> for SearchRequest {
         };
         let state = |word: String| {
             findable_states().find(|state| state.as_str() == word).ok_or_else(|| {
-                let words: Vec<&str> = findable_states().map(|state| state.as_str()).collect();
+                let words: Vec<&str> =
+                    attestry_lifecycle::Status::all().map(|it| it.as_str()).collect();
                 Problem::malformed(format!("the state must be one of: {}", words.join(", ")))
             })
         };

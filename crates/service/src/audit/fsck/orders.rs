@@ -37,14 +37,15 @@ impl Check<'_> {
         let journalled: HashSet<(u64, Hash)> =
             journal.iter().map(|record| (record.ordered.0, record.leaf)).collect();
         let mut unrecorded: BTreeSet<u64> = facts.orders.clone();
-        let mut keys = Keys::new();
+        let (mut keys, mut erased_before) = (Keys::new(), HashSet::new());
         let mut after = -1;
         loop {
             let page = self.subject.ledger.erasures(after, ROWS_PER_PAGE).await?;
             let Some(last) = page.last() else { break };
             after = last.ordered;
             for row in page {
-                let mut problems = self.order_problems(&mut keys, &row).await?;
+                let mut problems =
+                    self.order_problems((&mut keys, &mut erased_before), &row).await?;
                 let position = u64::try_from(row.ordered).unwrap_or(u64::MAX);
                 unrecorded.remove(&position);
                 let known = Hash::from_slice(&row.leaf).map(|leaf| (position, leaf));
@@ -76,7 +77,7 @@ impl Check<'_> {
 
     async fn order_problems(
         &mut self,
-        keys: &mut Keys,
+        (keys, erased_before): (&mut Keys, &mut HashSet<(Uuid, Hash)>),
         row: &RawErasure,
     ) -> Result<Vec<String>, StoreError> {
         let said = self.said_at(keys, row.ordered).await?;
@@ -99,6 +100,9 @@ impl Check<'_> {
         ];
         if let Some(erased) = row.erased {
             let said = self.said_at(keys, erased).await?;
+            if let Some(Payload::Erased(done)) = said.as_ref().map(|said| &said.payload) {
+                self.note_false_certificate(&order, done.body().keys_destroyed, erased_before);
+            }
             let ends = said.is_some_and(|said| match said.payload {
                 Payload::Erased(said) => said.body().order.0.as_bytes().as_slice() == leaf,
                 _ => false,
@@ -108,6 +112,27 @@ impl Check<'_> {
         }
         let different = same.into_iter().filter(|(_, same)| !same);
         Ok(different.map(|(what, _)| format!("{what} does not match its statements")).collect())
+    }
+
+    /// Earlier releases accepted any hash in a case's list, and certified every listed file as destroyed.
+    fn note_false_certificate(
+        &mut self,
+        order: &ErasureOrdered,
+        destroyed: u64,
+        erased_before: &mut HashSet<(Uuid, Hash)>,
+    ) {
+        let ErasureScope::Files(files) = &order.scope else { return };
+        let new =
+            files.iter().filter(|file| erased_before.insert((order.subject.0, file.0))).count();
+        if destroyed < new as u64 {
+            let remark = format!(
+                "the case destroyed {destroyed} of the {new} files that it lists in {}, because the others were \
+                 not stored there; a certificate that an earlier release issued for it is false, so check the \
+                 submission and issue the certificate again",
+                order.subject
+            );
+            self.findings.note(Place::row("cases", order.case.0), remark);
+        }
     }
 
     /// Whether single files that were erased are kept from coming back.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use attestry_proof::{
     hash::Hash,
-    manifest::{FileRecord, Role},
+    manifest::Role,
     payload::{case::CaseChannel, flags::Flag},
     size::LeafIndex,
 };
@@ -20,6 +20,11 @@ use super::{
     similar::{Examined, Reach},
 };
 use crate::{ServiceError, clearance::ClearanceService, intake::common::is_common};
+
+/// A file of a task request is a template if this many other people have submitted it. Fewer may be colleagues.
+const TEMPLATE_USERS_MIN: usize = 5;
+/// Submissions that are looked at to count them.
+const TEMPLATE_SAMPLE: u32 = 200;
 
 /// A submission outside a case that has content which the case is about.
 #[derive(Clone, Debug)]
@@ -62,7 +67,7 @@ impl ClearanceService {
             store.ban(order.case, &fingerprints).await?;
         }
         let reach = Reach::of_erasure(is_objection);
-        let (contents, files) = self.files_to_compare(&order.target, reach).await?;
+        let (contents, files) = self.files_to_compare((&order.target, &bannable), reach).await?;
         let id = order.target.submission;
         if !files.is_empty() {
             // A copy that is indexed later would stay cleared.
@@ -87,7 +92,7 @@ impl ClearanceService {
         Ok(!matches!(channel, Some(CaseChannel::Withdrawal | CaseChannel::Retention)))
     }
 
-    /// The files that a case names; of a whole submission, all but the common ones and the task request.
+    /// The files that a case names; of a whole submission, all but the common ones and templates in the task request.
     pub(crate) async fn bannable(
         &self,
         target: &ConcernedSubmission,
@@ -99,14 +104,23 @@ impl ClearanceService {
             None => {
                 let mut files =
                     BTreeSet::from_iter(self.kernel.vault.content_of(submission).await?.0);
+                let mut request = BTreeSet::new();
                 for stored in self.kernel.ledger.manifests_of(submission).await? {
                     let Some(list) = self.list_if_stored(submission, stored.openings).await? else {
                         continue;
                     };
-                    let is_spared =
-                        |it: &&FileRecord| list.role() == Role::Request || is_common(&it.path);
-                    for file in list.files().iter().filter(is_spared) {
-                        files.remove(&file.sha256);
+                    for file in list.files() {
+                        if is_common(&file.path) {
+                            files.remove(&file.sha256);
+                        } else if list.role() == Role::Request && file.size >= DISTINCTIVE_BYTES_MIN
+                        {
+                            request.insert(file.sha256);
+                        }
+                    }
+                }
+                for file in request {
+                    if self.is_template(submission, file).await? {
+                        files.remove(&file);
                     }
                 }
                 files
@@ -121,15 +135,43 @@ impl ClearanceService {
         Ok(Vec::from_iter(files))
     }
 
+    /// Whether enough other people have a file in work that no case is about.
+    async fn is_template(&self, submission: Uuid, file: Hash) -> Result<bool, ServiceError> {
+        let holders = self.intake.some_listing(file, TEMPLATE_SAMPLE).await?;
+        if holders.len() <= TEMPLATE_USERS_MIN {
+            return Ok(false);
+        }
+        let mut records = self.kernel.ledger.people().submissions_among(&holders).await?;
+        records.retain(|it| !it.ordered && (it.withdrawn || !it.quarantined));
+        // The submission's own contractor is the first of these, and does not count.
+        let mut people = Vec::from_iter(self.kernel.ledger.submission(submission).await?);
+        'records: for record in records {
+            for known in &people {
+                if self.have_one_owner(known, &record).await? {
+                    continue 'records;
+                }
+            }
+            people.push(record);
+            if people.len() > TEMPLATE_USERS_MIN {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     /// A submission's contents, and the files in them whose text is compared with other submissions when they are
     /// erased.
     async fn files_to_compare(
         &self,
-        target: &ConcernedSubmission,
+        (target, bannable): (&ConcernedSubmission, &[Hash]),
         reach: Reach,
     ) -> Result<(Contents, Vec<Hash>), ServiceError> {
         let contents = self.contents_of(target.submission).await?;
-        let files = target.files.clone().unwrap_or_else(|| reach.largest(&contents.work));
+        let mut sizes = contents.work.clone();
+        sizes.extend(
+            contents.request.iter().filter(|(file, _)| bannable.binary_search(file).is_ok()),
+        );
+        let files = target.files.clone().unwrap_or_else(|| reach.largest(&sizes));
         Ok((contents, files))
     }
 
@@ -179,7 +221,7 @@ impl ClearanceService {
     ) -> Result<BTreeSet<(Uuid, Hash)>, ServiceError> {
         let bannable = if is_objection { self.bannable(target).await? } else { Vec::new() };
         let reach = Reach::of_erasure(is_objection);
-        let (contents, files) = self.files_to_compare(target, reach).await?;
+        let (contents, files) = self.files_to_compare((target, &bannable), reach).await?;
         let examined = self.examine((target.submission, &contents), &files, reach).await?;
         let erased = Erased { contents: &contents, bannable: &bannable, examined: &examined };
         self.copies_of(target, is_objection, erased).await

@@ -3,6 +3,7 @@
 //! Files are compared by SHA-256 and by the sketches of their text. Common files and the files of the task request do not count.
 
 mod bans;
+mod claims;
 mod late;
 mod similar;
 
@@ -23,6 +24,7 @@ use crate::{
 
 #[doc(hidden)]
 pub use self::bans::CaseDuplicate;
+pub(super) use self::claims::Followed;
 
 /// A smaller file is nobody's in particular, unless such files are a whole deliverable.
 const DISTINCTIVE_BYTES_MIN: u64 = 1_024;
@@ -150,6 +152,8 @@ impl ClearanceService {
         let mut by_bans: Vec<_> =
             new.iter().filter(|it| it.flag == Flag::ErasedContent).copied().collect();
         affected.extend(self.intake.flag(new).await?);
+        let texts = examined.iter().chain(&request_examined).collect::<Vec<_>>();
+        Box::pin(self.flag_disputed(record.id, &contents, &texts, is_partial)).await?;
         if !by_bans.is_empty() {
             // A ban that was lifted during this comparison could not remove the flags that were not written yet.
             let mut banned = self.banned_among(&contents).await?;
@@ -254,7 +258,7 @@ impl ClearanceService {
     ) -> Result<bool, ServiceError> {
         let (first, second) =
             (self.kernel.key(one.owner).await?, self.kernel.key(other.owner).await?);
-        Ok(one.owner == other.owner || first.person.is_some() && first.person == second.person)
+        self.identity.is_same_person(&first, &second).await
     }
 
     /// Nothing, once the submission's key is destroyed.

@@ -47,7 +47,7 @@ pub(super) struct Examined {
     pub file: Hash,
     pub text: Example,
     /// Its duplicates: each one's submission, and its ID in the index.
-    copies: Vec<(Uuid, u64)>,
+    pub copies: Vec<(Uuid, u64)>,
 }
 
 impl Contents {

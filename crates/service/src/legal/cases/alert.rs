@@ -64,8 +64,8 @@ impl LegalService {
         if record.concerned.is_none() {
             self.add_leads(record.id, about.iter().map(|it| it.id).collect()).await?;
         }
-        let program = staff.referral(&about);
-        let owners = self.owners_of(&about).await?;
+        let program = staff.referral_of(notices, record, &about).await?;
+        let owners = self.parties_among(&staff.officers, &about).await?;
         let (occasion, told) = audience(staff, program.as_deref(), &owners);
         let is_handled = occasion == TO_OFFICER;
         let mut alerts = Vec::new();
@@ -90,15 +90,23 @@ impl LegalService {
         Ok(())
     }
 
-    pub(super) async fn owners_of(
+    /// The persons of those officers who submitted any of this work.
+    async fn parties_among(
         &self,
+        officers: &[Arc<KeyRecord>],
         about: &[SubmissionRecord],
     ) -> Result<BTreeSet<Uuid>, ServiceError> {
-        let mut owners = BTreeSet::new();
-        for submission in about {
-            owners.extend(self.kernel.key(submission.owner).await?.person);
+        let owners: std::collections::HashSet<_> = about.iter().map(|it| it.owner).collect();
+        let mut parties = BTreeSet::new();
+        for owner in owners {
+            let owner = self.kernel.key(owner).await?;
+            for officer in officers {
+                if self.identity.is_same_person(officer, &owner).await? {
+                    parties.extend(officer.person);
+                }
+            }
         }
-        Ok(owners)
+        Ok(parties)
     }
 
     /// The title of a case's ground.

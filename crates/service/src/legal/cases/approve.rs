@@ -49,19 +49,11 @@ impl LegalService {
         }
         let decided_by = Thumbprint(self.kernel.entry(record.step).await?.issuer);
         let decider = self.kernel.key(decided_by).await?;
-        let share_mailbox = self.identity.share_mailbox(&decider, key).await?;
-        match (decider.person, key.person) {
-            (Some(decider), Some(second)) if decider != second && !share_mailbox => {}
-            (Some(_), Some(_)) => {
-                return Err(
-                    refused("the officer who made the decision cannot also approve it").into()
-                );
-            }
-            _ => {
-                return Err(
-                    refused("the two officers must be on record as different people").into()
-                );
-            }
+        if self.identity.is_same_person(&decider, key).await? {
+            return Err(refused("the officer who made the decision cannot also approve it").into());
+        }
+        if !self.identity.are_two_people(&decider, key).await? {
+            return Err(refused("the two officers must be on record as different people").into());
         }
         if self.is_party(key, &self.concerned_by(case).await?).await? {
             return Err(refused(&Refusal::Party.to_string()).because(Cause::OfficerIsParty));

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use attestry_export::erasure::{Answer, Approval, Certificate, Erasure, Recipient};
+use attestry_export::erasure::{Answer, Approval, Certificate, Erasure, Findings, Recipient};
 use attestry_platform::limits::CUSTODY_EVENTS_MAX;
 use attestry_proof::{
     cose::{SignedStatement, Subject},
@@ -23,7 +23,7 @@ use attestry_store::{
 use chrono::DateTime;
 use uuid::Uuid;
 
-use super::super::recipients::RECIPIENTS_MAX;
+use super::{super::recipients::RECIPIENTS_MAX, findings::count_copies_taken};
 use crate::{
     ServiceError,
     kernel::{genesis::timestamp, statements::EVENTS_PER_QUESTION},
@@ -41,35 +41,35 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`], also if nothing was erased, or a failing store or vault.
-    pub(in crate::legal) async fn certificate_by_link(
+    pub(in crate::legal) async fn checked_certificate_by_link(
         &self,
         secret: &str,
-    ) -> Result<Certificate, ServiceError> {
+    ) -> Result<(Certificate, Findings), ServiceError> {
         self.certificate(&self.linked(secret).await?, None).await
     }
 
     /// The claimant's certificate, for an officer of the case to pass on.
     ///
     /// # Errors
-    /// As [`Self::certificate_by_link`].
-    pub(in crate::legal) async fn certificate_of_case(
+    /// As [`Self::checked_certificate_by_link`].
+    pub(in crate::legal) async fn checked_certificate_of_case(
         &self,
         caller: &KeyRecord,
         case: Uuid,
-    ) -> Result<Certificate, ServiceError> {
+    ) -> Result<(Certificate, Findings), ServiceError> {
         self.certificate(&self.case_for(caller, case).await?, None).await
     }
 
     /// The certificate for one of the caller's own submissions.
     ///
     /// # Errors
-    /// As [`Self::certificate_by_link`], or [`ServiceError::Forbidden`].
-    pub(in crate::legal) async fn certificate_of_submission(
+    /// As [`Self::checked_certificate_by_link`], or [`ServiceError::Forbidden`].
+    pub(in crate::legal) async fn checked_certificate_of_submission(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
         case: Uuid,
-    ) -> Result<Certificate, ServiceError> {
+    ) -> Result<(Certificate, Findings), ServiceError> {
         // This leaves out cases on a silent ground.
         let cases = self.cases_about(caller, submission).await?;
         if cases.iter().all(|own| own.id != case) {
@@ -82,7 +82,7 @@ impl LegalService {
         &self,
         record: &CaseRecord,
         only: Option<Uuid>,
-    ) -> Result<Certificate, ServiceError> {
+    ) -> Result<(Certificate, Findings), ServiceError> {
         let case = record.id;
         let (_, erased_in_case) = self.kernel.ledger.legal().erasures_of(case).await?;
         if erased_in_case == 0 {
@@ -93,9 +93,11 @@ impl LegalService {
             None => self.concerned_by(case).await?.iter().map(|it| it.submission).collect(),
         };
         let (mut proof, mut signed) = (Proof::new(), HashMap::new());
-        let (mut erasures, mut not_erased) = (Vec::new(), 0);
+        let (mut erasures, mut not_erased, mut findings) = (Vec::new(), 0, Findings::default());
         for submission in submissions.iter().take(SUBMISSIONS_MAX) {
-            let found = self.erasures_in(case, *submission, &mut proof, &mut signed).await?;
+            let found = self
+                .erasures_in(case, *submission, (&mut proof, &mut signed), &mut findings)
+                .await?;
             not_erased += usize::from(found.is_empty());
             erasures.extend(found);
         }
@@ -107,7 +109,8 @@ impl LegalService {
             _ => Vec::new(),
         };
         for (draft, vault_id, _) in drafts.iter().take(SUBMISSIONS_MAX) {
-            let found = self.erasures_in(case, *vault_id, &mut proof, &mut signed).await?;
+            let found =
+                self.erasures_in(case, *vault_id, (&mut proof, &mut signed), &mut findings).await?;
             erasures.extend(found.into_iter().map(|it| Erasure { draft: Some(*draft), ..it }));
         }
         // A reopened case may no longer list what it erased before.
@@ -117,7 +120,8 @@ impl LegalService {
         let (recipients, has_more) = self.recipients_certified(case, only).await?;
         proof.extend(recipients.iter().filter_map(|it| Some((LeafIndex(it.index?), None))));
         let (proof, checkpoint) = self.prove(proof).await?;
-        Ok(Certificate {
+        Box::pin(self.check_erasures(case, &erasures, &mut findings)).await?;
+        let certificate = Certificate {
             case: SubmissionId(case),
             ground: self.ground_of_case(record),
             origin: self.kernel.log.origin().to_owned(),
@@ -130,7 +134,8 @@ impl LegalService {
             approvals,
             recipients,
             proof,
-        })
+        };
+        Ok((certificate, findings))
     }
 
     /// What a case erased of one submission. `signed` gets the leaf hashes that the orders rest on, each with
@@ -139,10 +144,10 @@ impl LegalService {
         &self,
         case: Uuid,
         submission: Uuid,
-        proof: &mut Proof,
-        signed: &mut HashMap<Hash, bool>,
+        (proof, signed): (&mut Proof, &mut HashMap<Hash, bool>),
+        findings: &mut Findings,
     ) -> Result<Vec<Erasure>, ServiceError> {
-        let (mut orders, mut erasures) = (HashMap::new(), Vec::new());
+        let (mut orders, mut erasures, mut opened) = (HashMap::new(), Vec::new(), Vec::new());
         let entries = self.all_entries_about(submission).await?;
         for page in entries.chunks(EVENTS_PER_QUESTION) {
             let indices: Vec<LeafIndex> = page.iter().map(|entry| entry.index).collect();
@@ -163,10 +168,14 @@ impl LegalService {
                         let (scope, index) = (order.scope, entry.index.0);
                         erasures.push(Erasure { scope, erased, index, draft: None });
                     }
+                    Payload::Access(access) => {
+                        opened.push((entry.index.0, access.body().act, access.body().object));
+                    }
                     _ => {}
                 }
             }
         }
+        count_copies_taken(findings, &erasures, &opened);
         Ok(erasures)
     }
 

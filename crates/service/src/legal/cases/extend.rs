@@ -40,7 +40,9 @@ impl LegalService {
             return Err(ServiceError::CaseMovedOn { case, state: record.state }.into());
         }
         let refused = |reason: String| ServiceError::CaseStep { case, state: record.state, reason };
-        if self.is_party(key, &self.concerned_by(case).await?).await? {
+        if self.is_party(key, &self.concerned_by(case).await?).await?
+            || self.is_accused(key, &record).await?
+        {
             return Err(refused(Refusal::Party.to_string()).because(Cause::OfficerIsParty));
         }
         let (deadline, clocks) = (said.deadline.as_str(), self.clocks_of(&record).await?);

@@ -119,7 +119,9 @@ impl LegalService {
             Due::Close => {
                 let are_erased = self.erase_requesters(record).await?;
                 match self.closes_because(record.id).await? {
-                    Some(because) if are_erased => (CaseState::Closed, because),
+                    Some(because) if are_erased && self.are_copies_decided(record).await? => {
+                        (CaseState::Closed, because)
+                    }
                     Some(_) => return Ok(()),
                     None => return self.escalate_late(record).await,
                 }
@@ -171,6 +173,7 @@ impl LegalService {
             let page = legal.left_in(record.id, true, after, CONCERNED_PAGE).await?;
             let Some(last) = page.last() else { return Ok(()) };
             after = Some(last.submission);
+            Box::pin(self.spare_releases(record, &page)).await?;
             for some in page.chunks(ORDERS_AT_ONCE) {
                 let decision = match decision {
                     Some(known) => known,

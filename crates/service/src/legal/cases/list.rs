@@ -13,11 +13,10 @@ use attestry_store::{
 use attestry_vault::VaultError;
 use uuid::Uuid;
 
-use crate::{
-    ServiceError,
-    kernel::{case_access::OPERATIONS, read::no_submission},
-    legal::LegalService,
-};
+use crate::{ServiceError, kernel::case_access::OPERATIONS, legal::LegalService};
+
+/// A submission and one of its files.
+pub(in crate::legal) type FileOf = (Uuid, Hash);
 
 /// Most bytes of a list: 100,000 submissions.
 pub const LIST_BYTES_MAX: usize = 4 << 20;
@@ -71,6 +70,18 @@ pub fn read(bytes: &[u8]) -> Option<Vec<ConcernedSubmission>> {
     Some(found.into_iter().map(concerned).collect())
 }
 
+/// Reads a list that may begin with lines `-SUBMISSION SHA256`, and returns those separately.
+fn read_with_exclusions(bytes: &[u8]) -> Option<(Vec<ConcernedSubmission>, Vec<FileOf>)> {
+    let (mut text, mut excluded) = (std::str::from_utf8(bytes).ok()?, Vec::new());
+    while let Some(rest) = text.strip_prefix('-') {
+        let (line, rest) = rest.split_once('\n')?;
+        let (id, file) = line.trim_start().split_once(' ')?;
+        excluded.push((id.parse().ok()?, Hash::from_hex(file)?));
+        text = rest;
+    }
+    Some((read(text.as_bytes())?, excluded))
+}
+
 impl LegalService {
     /// Keeps a list for a step to come; answers with what the step names.
     ///
@@ -82,6 +93,17 @@ impl LegalService {
         case: Uuid,
         bytes: Vec<u8>,
     ) -> Result<Concerned, ServiceError> {
+        Ok(self.keep_completed_list(caller, case, bytes).await?.0)
+    }
+
+    /// The same, with the files that were added because they are sources, extracts or versions of newly listed ones.
+    /// A line that begins with a minus sign excludes such a file.
+    pub(in crate::legal) async fn keep_completed_list(
+        &self,
+        caller: &KeyRecord,
+        case: Uuid,
+        bytes: Vec<u8>,
+    ) -> Result<(Concerned, Vec<FileOf>), ServiceError> {
         let record = self.case_for(caller, case).await?;
         let sha256 = Hash::of(&bytes);
         let unusable = |reason: &str| ServiceError::ConcernedList { sha256, reason: reason.into() };
@@ -90,12 +112,16 @@ impl LegalService {
         }
         let form =
             "one SUBMISSION or SUBMISSION SHA256 per line, sorted, each ending in a line feed";
-        let concerned = read(&bytes).ok_or_else(|| unusable(form))?;
+        let (mut concerned, excluded) =
+            read_with_exclusions(&bytes).ok_or_else(|| unusable(form))?;
         self.require_concerned(self.office_in(caller, &record), &concerned).await?;
-        let (named, bytes) = write(&concerned);
-        self.store_small(case, sha256, bytes).await?;
-        self.note_stated(case, &[sha256]).await;
-        Ok(named)
+        // A client may sign the list as it sent it.
+        let as_sent = self.store_list(case, &concerned).await?;
+        let added = self.add_relatives(case, &mut concerned, &excluded).await?;
+        if added.is_empty() {
+            return Ok((as_sent, added));
+        }
+        Ok((self.store_list(case, &concerned).await?, added))
     }
 
     /// Keeps a list that the service made itself.
@@ -149,7 +175,7 @@ impl LegalService {
             let found = self.kernel.ledger.submission(it.submission).await?;
             let known = found.is_some_and(|found| found.program == office || office == OPERATIONS);
             if !known {
-                return Err(no_submission(it.submission));
+                return Err(self.unknown_submission(office, it.submission).await?);
             }
             let Some(files) = &it.files else { continue };
             let manifests = self.kernel.ledger.manifests_of(it.submission).await?;
@@ -163,7 +189,7 @@ impl LegalService {
                 });
             }
         }
-        Ok(())
+        self.require_files(office, concerned).await
     }
 
     /// The case, if the caller handles cases of its program, or it is a notice that is referred to theirs.

@@ -12,11 +12,14 @@ mod counter;
 #[doc(hidden)]
 pub mod deletions;
 mod extend;
+mod files;
+mod findings;
 mod follow;
 mod forms;
 mod letters;
 mod list;
 mod marks;
+mod mistakes;
 mod misuse;
 mod next;
 pub mod notice;

@@ -114,8 +114,10 @@ impl LegalService {
         if events.is_empty() {
             return Ok(());
         }
-        let referral = match record.channel {
-            CaseChannel::Notice => staff.referral(&self.submissions_meant(record).await?),
+        let referral = match (record.channel, self.kernel.ledger.notices()) {
+            (CaseChannel::Notice, Some(notices)) => {
+                staff.referral_of(notices, record, &self.submissions_meant(record).await?).await?
+            }
             _ => None,
         };
         for officer in &staff.officers {
@@ -127,7 +129,7 @@ impl LegalService {
                 if noted.contains(&alert) {
                     continue;
                 }
-                let is_for_them = self.is_news_to(person, record, event.kind).await?;
+                let is_for_them = self.is_news_to((officer, person), record, event.kind).await?;
                 let digest = digests.entry((person, event.kind)).or_default();
                 digest.alerts.push(alert);
                 if is_for_them {
@@ -187,7 +189,7 @@ impl LegalService {
     /// Whether the officer neither caused the event nor is a party to the case.
     async fn is_news_to(
         &self,
-        person: Uuid,
+        (officer, person): (&attestry_store::ledger::KeyRecord, Uuid),
         record: &CaseRecord,
         kind: Kind,
     ) -> Result<bool, ServiceError> {
@@ -203,7 +205,7 @@ impl LegalService {
             }
         }
         let submissions = self.submissions_meant(record).await?;
-        Ok(!self.owners_of(&submissions).await?.contains(&person))
+        Ok(!self.owns_any(officer, &Vec::from_iter(submissions.iter().map(|it| it.id))).await?)
     }
 
     async fn send_digest(

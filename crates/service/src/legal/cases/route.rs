@@ -3,7 +3,8 @@
 //! Every public notice is a case of `operations`, whose legal officers handle all of them and may open the
 //! submissions that such a case is about. A notice about one program's submissions is also referred to that
 //! program's legal officers. One that names no submission is referred to the only program in use, as long as
-//! `operations` has no legal officer; among several programs it could be about another client's work.
+//! `operations` has no legal officer; among several programs it could be about another client's work. A referral
+//! lasts until the case turns out to concern other programs' work.
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -37,12 +38,29 @@ impl Staff {
         self.officers.iter().any(|key| key.program == program)
     }
 
-    /// The program that a notice about these submissions is referred to.
+    /// The program that a new notice about these submissions is referred to.
     pub(super) fn referral(&self, about: &[SubmissionRecord]) -> Option<String> {
         match about {
             [] => self.fallback.clone(),
             _ => only(about.iter().map(|it| it.program.as_str())),
         }
+    }
+
+    /// The program that a case is referred to now. Its officers keep it until an officer lists work of another program,
+    /// or until the notice names only such work.
+    pub(super) async fn referral_of(
+        &self,
+        notices: &dyn Notices,
+        record: &CaseRecord,
+        about: &[SubmissionRecord],
+    ) -> Result<Option<String>, ServiceError> {
+        let is_still_theirs = |program: &String| {
+            let has_own = about.iter().any(|it| it.program == *program);
+            self.has_officer_of(program)
+                && (about.is_empty() || has_own && record.concerned.is_none())
+        };
+        let earlier = notices.referral_of(record.id).await?.filter(is_still_theirs);
+        Ok(earlier.or_else(|| self.referral(about)))
     }
 }
 
@@ -106,7 +124,8 @@ impl LegalService {
             return Ok(false);
         }
         let about = self.submissions_meant(record).await?;
-        Ok(self.staff(notices).await?.referral(&about).as_ref() == Some(&caller.program))
+        let referral = self.staff(notices).await?.referral_of(notices, record, &about).await?;
+        Ok(referral.as_ref() == Some(&caller.program))
     }
 
     /// The program in whose name the caller acts in a case that is theirs to handle.

@@ -1,6 +1,6 @@
 //! A legal officer moves a case on.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use attestry_platform::cause::Cause;
 use attestry_policy::{
@@ -28,6 +28,8 @@ use crate::{Rejection, ServiceError, kernel::judgement::Judgement, legal::LegalS
 pub(crate) const DUPLICATE: &str = "duplicate";
 /// Reason of a step for which nothing came by the case link.
 const NO_ANSWER: &str = "no-answer";
+/// Submissions whose owners are looked up in one query.
+const OWNERS_AT_ONCE: usize = 200;
 /// What a step may have to wait for.
 const AWAITED: [Need; 5] = [
     Need::SecondOfficer,
@@ -95,7 +97,7 @@ impl LegalService {
         let actor = ActorFacts {
             roles: roles(key),
             is_service: false,
-            is_party: self.is_party(key, &ever).await?,
+            is_party: self.is_party(key, &ever).await? || self.is_accused(key, &record).await?,
             is_second_officer: false,
         };
         let from = Some(state_of(record.state)?);
@@ -105,6 +107,13 @@ impl LegalService {
         self.require_all_countered(&record, said.to, &ever).await?;
         self.require_requesters_erased(&record, said.to).await?;
         let heard = self.require_heard(&record, said).await?;
+        if said.to == CaseState::Remediating {
+            // An earlier release accepted any hash in a list.
+            self.require_files(self.office_in(key, &record), &concerned).await?;
+        }
+        if said.to == CaseState::Propagating && new_list.is_none() {
+            self.spare_releases(&record, &concerned).await?;
+        }
         let mut preconditions = vec![Precondition::Case { case, at: record.step }];
         preconditions.extend(heard);
         // A hold that comes just before a restoration still applies by itself.
@@ -406,7 +415,7 @@ impl LegalService {
         let approvals = self.kernel.ledger.legal().approvals_in(record.id).await?;
         for approval in approvals.iter().filter(|it| it.approves == record.step_leaf) {
             let officer = self.kernel.key(approval.officer).await?;
-            let other = matches!((officer.person, decider.person), (Some(a), Some(b)) if a != b);
+            let other = self.identity.are_two_people(&officer, &decider).await?;
             if same_list && other && officer.revoked.is_none() {
                 return Ok(true);
             }
@@ -424,21 +433,39 @@ impl LegalService {
         if key.person.is_none() && !concerned.is_empty() {
             return Ok(true);
         }
-        let mut owners = BTreeSet::new();
-        for it in concerned {
-            if let Some(record) = self.kernel.ledger.submission(it.submission).await? {
-                owners.insert(record.owner.0.0);
-            }
+        self.owns_any(key, &Vec::from_iter(concerned.iter().map(|it| it.submission))).await
+    }
+
+    /// Whether a key's holder submitted any of these, in whichever program and under whichever key.
+    pub(in crate::legal) async fn owns_any(
+        &self,
+        key: &KeyRecord,
+        submissions: &[Uuid],
+    ) -> Result<bool, ServiceError> {
+        let mut owners = HashSet::new();
+        for page in submissions.chunks(OWNERS_AT_ONCE) {
+            let records = self.kernel.ledger.people().submissions_among(page).await?;
+            owners.extend(records.iter().map(|it| it.owner));
         }
         for owner in owners {
-            let owner = self.kernel.key(Thumbprint(attestry_proof::hash::Hash(owner))).await?;
-            let same_key = owner.key.thumbprint() == key.key.thumbprint();
-            let same_person = owner.person.is_some() && owner.person == key.person;
-            if same_key || same_person {
+            if self.identity.is_same_person(key, &*self.kernel.key(owner).await?).await? {
                 return Ok(true);
             }
         }
         Ok(false)
+    }
+
+    /// Whether a key's holder submitted what a notice names, as long as no officer has listed its content.
+    pub(super) async fn is_accused(
+        &self,
+        key: &KeyRecord,
+        record: &CaseRecord,
+    ) -> Result<bool, ServiceError> {
+        if record.concerned.is_some() {
+            return Ok(false);
+        }
+        let named = self.submissions_meant(record).await?;
+        self.owns_any(key, &Vec::from_iter(named.iter().map(|it| it.id))).await
     }
 }
 

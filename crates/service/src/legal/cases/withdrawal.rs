@@ -1,4 +1,5 @@
-//! Withdrawing all consent opens a case, and so does every signed request for erasure.
+//! Withdrawing all consent opens a case, and so does every signed request for erasure. Withdrawing the last purpose does if
+//! recipients have copies, since only a case asks them to confirm the deletion.
 
 use attestry_log::LogError;
 use attestry_proof::payload::case::{CaseChannel, CaseState};
@@ -67,8 +68,12 @@ impl LegalService {
         if record.ordered {
             return Ok(false);
         }
-        let requested = self.kernel.statements_about(record.id).await?.erasure_requested;
+        let about = self.kernel.statements_about(record.id).await?;
         let answers = |at| cases.iter().any(|case| case.opened > at || will_consider_erasure(case));
-        Ok(requested.is_some_and(|at| !answers(at)))
+        if about.erasure_requested.is_some_and(|at| !answers(at)) {
+            return Ok(true);
+        }
+        Ok(about.last_purpose_withdrawn().is_some_and(|at| !answers(at))
+            && !self.kernel.ledger.recipients().with_copies(record.id, 1).await?.is_empty())
     }
 }

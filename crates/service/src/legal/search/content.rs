@@ -137,14 +137,25 @@ impl LegalService {
         example: Option<&Sketch>,
         stated: &Stated,
     ) -> Result<ContentSearched, Rejection> {
+        self.search_content_among(officer, (looked_for, false), example, stated).await
+    }
+
+    /// The same, if asked only among submissions under a legal hold.
+    pub(in crate::legal) async fn search_content_among(
+        &self,
+        officer: &KeyRecord,
+        (looked_for, is_held): (&LookedFor, bool),
+        example: Option<&Sketch>,
+        stated: &Stated,
+    ) -> Result<ContentSearched, Rejection> {
         let (searched, unread) =
-            Box::pin(self.search_like(officer, looked_for, example, stated)).await?;
+            Box::pin(self.search_like(officer, (looked_for, is_held), example, stated)).await?;
         let items = match looked_for.after {
-            None => {
+            None if !is_held => {
                 let within = (officer, searched.program.as_deref());
                 Box::pin(self.search_items(within, (looked_for, example), stated)).await?
             }
-            Some(_) => FoundItems::default(),
+            _ => FoundItems::default(),
         };
         let is_in_text =
             looked_for.words.is_some() || looked_for.excerpt.is_some() || example.is_some();

@@ -7,6 +7,7 @@ use std::{
     str::FromStr,
 };
 
+use attestry_lifecycle::Status;
 use attestry_platform::cause::Cause;
 use attestry_policy::words::State;
 use attestry_proof::{
@@ -162,7 +163,7 @@ struct Search {
     /// What that person still has, even if the service has erased it.
     undeleted: HashSet<Uuid>,
     excerpt: Option<Excerpt>,
-    state: Option<State>,
+    status: Option<Status>,
     opened: Range<LeafIndex>,
     looked_at: usize,
     bytes: u64,
@@ -183,7 +184,17 @@ impl LegalService {
         looked_for: &LookedFor,
         stated: &Stated,
     ) -> Result<Searched, Rejection> {
-        Ok(Box::pin(self.search_like(officer, looked_for, None, stated)).await?.0)
+        self.search_sealed_among(officer, (looked_for, false), stated).await
+    }
+
+    /// The same, if asked only among work under a legal hold, for which [`LookedFor`] has no word.
+    pub(in crate::legal) async fn search_sealed_among(
+        &self,
+        officer: &KeyRecord,
+        criteria: (&LookedFor, bool),
+        stated: &Stated,
+    ) -> Result<Searched, Rejection> {
+        Ok(Box::pin(self.search_like(officer, criteria, None, stated)).await?.0)
     }
 
     /// The same, and what resembles an example counts as a copy of the file. The last answer of a search in the
@@ -191,7 +202,7 @@ impl LegalService {
     pub(super) async fn search_like(
         &self,
         officer: &KeyRecord,
-        looked_for: &LookedFor,
+        (looked_for, is_held): (&LookedFor, bool),
         example: Option<&Sketch>,
         stated: &Stated,
     ) -> Result<(Searched, Vec<(Uuid, u32)>), Rejection> {
@@ -212,7 +223,7 @@ impl LegalService {
         }
         let terms = self.intake.terms_of(words.map(String::as_str), looked_for.file).await?;
         let excerpt = looked_for.excerpt.as_deref().map(Excerpt::new).transpose()?;
-        let is_narrowed = looked_for.is_narrowed();
+        let is_narrowed = looked_for.is_narrowed() || is_held;
         if terms.is_empty() && (looked_for.words.is_some() || excerpt.is_none() && !is_narrowed) {
             return Err(super::query::empty_search());
         }
@@ -230,7 +241,7 @@ impl LegalService {
                 Some(key) if excerpt.is_none() => self.undeleted_by(key).await?,
                 _ => HashSet::new(),
             },
-            state: looked_for.state,
+            status: if is_held { Some(Status::Held) } else { looked_for.state.map(Status::Is) },
             opened: self.kernel.came_within(looked_for.begun).await?,
             looked_at: 0,
             bytes: 0,
@@ -395,8 +406,14 @@ impl LegalService {
         };
         loop {
             let (people, opened) = (self.kernel.ledger.people(), search.opened.start..before);
-            let state = search.state.filter(|state| *state != State::Uncleared);
-            let page = people.submissions_at(program, state, opened, PAGE).await?;
+            let mut page = Vec::new();
+            let states = search.status.and_then(Status::states);
+            for state in states.map_or(vec![None], |all| all.into_iter().map(Some).collect()) {
+                page.extend(people.submissions_at(program, state, opened.clone(), PAGE).await?);
+            }
+            page.sort_unstable_by_key(|it| std::cmp::Reverse(it.opened));
+            page.dedup_by_key(|it| it.id);
+            page.truncate(PAGE as usize);
             let is_last = page.len() < PAGE as usize;
             for record in page {
                 if search.is_full() {
@@ -419,15 +436,16 @@ impl LegalService {
     ) -> Result<(), ServiceError> {
         search.looked_at += 1;
         let elsewhere = search.program.as_ref().is_some_and(|program| *program != record.program);
-        let has_status = match search.state {
-            Some(State::Erased) => {
+        let has_status = match search.status {
+            Some(Status::Is(State::Erased)) => {
                 record.ordered && search.terms.is_empty() && search.excerpt.is_none()
             }
             None if record.ordered => search.undeleted.contains(&record.id),
-            _ if record.ordered => false,
-            Some(State::Uncleared) => record.state() != State::Cleared,
-            Some(state) => state == record.state(),
-            None => true,
+            // Officers also look for what a hold only preserves.
+            Some(Status::Held) if !record.ordered && !record.held => {
+                self.kernel.destroyer().is_held(record.id).await?
+            }
+            status => status.is_none_or(|it| record.facts().has(it)),
         };
         if elsewhere || !has_status || !search.opened.contains(&record.opened) {
             return Ok(());

@@ -5,6 +5,7 @@ use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
+use crate::identity::mailbox::mailbox;
 use crate::{
     Rejection, ServiceError,
     identity::directory::Person,
@@ -144,7 +145,7 @@ impl LegalService {
         let Some(profile) = profile else { return Ok(found) };
         for program in self.program_names().await?.iter().filter(|it| **it != key.program) {
             let people = self.identity.people(program).await?.into_iter();
-            found.extend(people.filter(|it| it.details.email.eq_ignore_ascii_case(&profile.email)));
+            found.extend(people.filter(|it| mailbox(&it.details.email) == mailbox(&profile.email)));
         }
         Ok(found)
     }
@@ -175,7 +176,7 @@ impl LegalService {
         people.retain(|Person { details, .. }| {
             let name = words(&details.name);
             sought.iter().all(|word| name.contains(word))
-                || details.email.eq_ignore_ascii_case(query)
+                || mailbox(&details.email) == mailbox(query)
                 || details.external_id.as_deref().is_some_and(|id| id.eq_ignore_ascii_case(query))
         });
         Ok(people)

@@ -102,6 +102,8 @@ impl ReleasesAudit for SqlLedgerAudit {
              UNION SELECT case_id, 'a recipient has no deletion request' FROM cases
              CROSS JOIN case_spans ON case_id = cases.id AND until_index IS NULL
              CROSS JOIN release_members AS member ON member.submission = case_spans.submission
+                 AND NOT EXISTS (SELECT 1 FROM spared_releases AS spared WHERE spared.case_id = cases.id
+                     AND spared.submission = member.submission AND spared.release = member.release)
              CROSS JOIN release_downloads AS taken ON taken.release = member.release
                  AND (taken.leaf_index < coalesce(locked_index, 9223372036854775807) OR taken.leaf_index < from_index)
              WHERE state = 'propagating' AND NOT EXISTS (SELECT 1 FROM case_recipients AS row

@@ -295,6 +295,10 @@ async fn concern(
     let locked = locked.unwrap_or(false);
     set_lock(connection, case, false).await?;
     case_due_without(connection, case).await?;
+    db::query("DELETE FROM spared_releases WHERE case_id = ?")
+        .bind(case.as_bytes().as_slice())
+        .execute(&mut *connection)
+        .await?;
     db::query("DELETE FROM case_submissions WHERE case_id = ?")
         .bind(case.as_bytes().as_slice())
         .execute(&mut *connection)

@@ -13,6 +13,7 @@ pub(super) mod parties;
 mod persons;
 pub(super) mod recipients;
 pub(super) mod retention;
+mod scope;
 #[cfg(test)]
 mod tests;
 
@@ -244,6 +245,10 @@ impl SqlLedger {
 
 impl Legal for SqlLedger {
     fn duplicates(&self) -> Option<&dyn crate::clearance::duplicates::Duplicates> {
+        Some(self)
+    }
+
+    fn scope(&self) -> Option<&dyn crate::legal::scope::Scope> {
         Some(self)
     }
 

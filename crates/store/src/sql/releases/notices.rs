@@ -67,6 +67,13 @@ impl Notices for SqlLedger {
         .boxed()
     }
 
+    fn referral_of(&self, case: Uuid) -> BoxFuture<'_, Result<Option<String>, StoreError>> {
+        const SQL: &str =
+            "SELECT program FROM notice_routes WHERE case_id = ? AND program IS NOT NULL";
+        let query = db::query_scalar(SQL).bind(case.as_bytes().to_vec());
+        async move { Ok(query.fetch_optional(&self.readers).await?) }.boxed()
+    }
+
     fn programs_in_use(&self) -> BoxFuture<'_, Result<Vec<String>, StoreError>> {
         const SQL: &str = "SELECT name FROM programs
             WHERE EXISTS (SELECT 1 FROM submissions WHERE program = name) ORDER BY name LIMIT 2";

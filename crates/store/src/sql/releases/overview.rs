@@ -18,7 +18,9 @@ use crate::{
 
 const UNCONFIRMED: &str = "SELECT case_spans.submission FROM case_spans
      CROSS JOIN release_members ON release_members.release = ?2 AND release_members.submission = case_spans.submission
-     WHERE case_spans.case_id = ?1 AND until_index IS NULL AND NOT EXISTS (
+     WHERE case_spans.case_id = ?1 AND until_index IS NULL
+        AND NOT EXISTS (SELECT 1 FROM spared_releases AS spared WHERE spared.case_id = ?1
+            AND spared.submission = case_spans.submission AND spared.release = ?2) AND NOT EXISTS (
          SELECT 1 FROM release_purges AS purge
          WHERE purge.release = ?2 AND purge.recipient = ?3 AND purge.submission = case_spans.submission
              AND purge.leaf_index > (SELECT asked_index FROM case_recipients AS asked

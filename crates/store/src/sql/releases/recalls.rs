@@ -20,17 +20,18 @@ use crate::{
 
 /// A takedown removes files by erasing them, or by asking recipients to while the content stays locked; the latter
 /// ends when the content is restored. Neither counts against files that were attested and cleared again since.
-const RELEASED_FOR: &str = "WITH removed (at) AS MATERIALIZED (
-         SELECT max(at) FROM (
-             SELECT erased_index AS at FROM erasures WHERE submission = ?1
-             UNION ALL
-             SELECT asked.leaf_index FROM case_submissions
-             CROSS JOIN case_history AS asked ON asked.case_id = case_submissions.case_id
-             WHERE submission = ?1 AND asked.state = 'propagating' AND NOT EXISTS (
-                 SELECT 1 FROM case_history AS later
-                 WHERE later.case_id = asked.case_id AND later.leaf_index > asked.leaf_index
-                     AND later.state = 'restored')) AS removals)
-     SELECT releases.purpose, max(releases.leaf_index), max(iif(releases.leaf_index < removed.at AND NOT EXISTS (
+const RELEASED_FOR: &str = "WITH removals (at, case_id) AS MATERIALIZED (
+        SELECT erased_index, case_id FROM erasures WHERE submission = ?1
+        UNION ALL SELECT asked.leaf_index, asked.case_id FROM case_submissions
+            CROSS JOIN case_history AS asked ON asked.case_id = case_submissions.case_id
+            WHERE submission = ?1 AND asked.state = 'propagating' AND NOT EXISTS (
+                SELECT 1 FROM case_history AS later WHERE later.case_id = asked.case_id
+                    AND later.leaf_index > asked.leaf_index AND later.state = 'restored')),
+    removed (at) AS MATERIALIZED (SELECT max(at) FROM removals)
+    SELECT releases.purpose, max(releases.leaf_index), max(iif(releases.leaf_index < removed.at
+        AND EXISTS (SELECT 1 FROM removals WHERE NOT EXISTS (SELECT 1 FROM spared_releases AS spared
+            WHERE spared.case_id = removals.case_id AND spared.submission = ?1 AND spared.release = releases.id))
+        AND NOT EXISTS (
              SELECT 1 FROM submissions CROSS JOIN clearances ON clearances.submission = submissions.id
              WHERE submissions.id = ?1 AND attested_index > removed.at AND clearances.purpose = releases.purpose
                  AND clearances.request = member.request AND clearances.deliverable = member.deliverable

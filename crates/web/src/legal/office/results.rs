@@ -2,7 +2,7 @@
 
 use attestry_api::problem::Problem;
 use attestry_http::AppState;
-use attestry_policy::words::State as Status;
+use attestry_lifecycle::Status;
 use attestry_proof::payload::case::CaseState;
 use attestry_service::{
     ServiceError,
@@ -11,9 +11,7 @@ use attestry_service::{
     legal::{
         cases::CaseAction,
         inventory::ItemKind,
-        search::{
-            ContentSearched, Found, FoundItem, FoundItems, ReaderFailure, Snippet, findable_states,
-        },
+        search::{ContentSearched, Found, FoundItem, FoundItems, ReaderFailure, Snippet},
     },
 };
 use attestry_store::ledger::KeyRecord;
@@ -99,7 +97,7 @@ impl SearchPanel {
             typed,
             case,
             is_for_any: f.member().is_some_and(|it| it.caller.key.program == OPERATIONS),
-            states: findable_states().collect(),
+            states: Status::all().collect(),
             found: None,
             rows: Vec::new(),
             steps: Vec::new(),

@@ -196,7 +196,12 @@ async fn search(
     Ok(app
         .service
         .detailed()
-        .search_content(&caller.key, &looked_for, example.as_ref(), &stated)
+        .search_content_among(
+            &caller.key,
+            (&looked_for, typed.is("state", "held")),
+            example.as_ref(),
+            &stated,
+        )
         .await?)
 }
 
@@ -246,7 +251,7 @@ fn looked_for(typed: &Typed, case: Option<Uuid>) -> Result<(LookedFor, Option<Sk
         file: text("file"),
         kept_by: None,
         excerpt: text("excerpt"),
-        state: text("state"),
+        state: text("state").filter(|state| state != "held"),
         from: text("from"),
         until: text("until"),
         after: text("after"),

@@ -27,6 +27,8 @@ pub(super) const ASK: &str = "WITH concerned AS MATERIALIZED (
          FROM (SELECT release, max(locked) AS locked FROM concerned
                CROSS JOIN release_members ON release_members.submission = concerned.submission
                    AND (?4 IS NULL OR release = ?4)
+                  AND NOT EXISTS (SELECT 1 FROM spared_releases AS spared WHERE spared.case_id = ?1
+                      AND spared.submission = concerned.submission AND spared.release = release_members.release)
                GROUP BY release) AS among
          CROSS JOIN release_downloads ON release_downloads.release = among.release AND leaf_index < locked
              AND (?4 IS NULL OR (release_downloads.release = ?4 AND recipient = ?5))
@@ -38,6 +40,8 @@ pub(super) const ASK: &str = "WITH concerned AS MATERIALIZED (
                  FROM concerned
                  CROSS JOIN release_members AS member
                      ON member.release = taken.release AND member.submission = concerned.submission
+                      AND NOT EXISTS (SELECT 1 FROM spared_releases AS spared WHERE spared.case_id = ?1
+                          AND spared.submission = member.submission AND spared.release = member.release)
                  LEFT JOIN release_purges AS purge ON purge.release = taken.release
                      AND purge.recipient = taken.recipient AND purge.submission = concerned.submission
                      AND purge.leaf_index > taken.last) END AS confirmed
@@ -61,7 +65,9 @@ pub(super) const FORGET: &str =
     "DELETE FROM case_recipients WHERE case_id = ?1 AND release NOT IN (
          SELECT release_members.release FROM case_spans
          CROSS JOIN release_members ON release_members.submission = case_spans.submission
-         WHERE case_id = ?1 AND until_index IS NULL)";
+         WHERE case_id = ?1 AND until_index IS NULL
+        AND NOT EXISTS (SELECT 1 FROM spared_releases AS spared WHERE spared.case_id = ?1
+            AND spared.submission = case_spans.submission AND spared.release = release_members.release))";
 
 /// Asks everybody who has a copy of what a case concerns to remove it.
 pub(in crate::sql) async fn ask(

@@ -51,10 +51,17 @@ fn asked_in() -> String {
     )
 }
 
-const STATES: &str = "SELECT state, count(*) FROM case_recipients WHERE case_id = ? GROUP BY state";
+const STATES: &str = "SELECT state, recipient FROM case_recipients WHERE case_id = ?";
+/// A recipient of several releases is counted once, in the first of these states that any of their requests has.
+const LEAST_SETTLED_FIRST: [RecipientState; 6] = {
+    use RecipientState as S;
+    [S::Failed, S::Due, S::Sent, S::Acknowledged, S::Escalated, S::PurgeConfirmed]
+};
 const CONCERNED: &str = "SELECT case_spans.submission FROM case_spans
      CROSS JOIN release_members ON release = ?2 AND release_members.submission = case_spans.submission
-     WHERE case_id = ?1 AND until_index IS NULL ORDER BY case_spans.submission LIMIT ?3";
+     WHERE case_id = ?1 AND until_index IS NULL
+        AND NOT EXISTS (SELECT 1 FROM spared_releases AS spared WHERE spared.case_id = ?1
+            AND spared.submission = case_spans.submission AND spared.release = ?2) ORDER BY case_spans.submission LIMIT ?3";
 const AFFECTED: &str = "SELECT DISTINCT program, version FROM case_submissions
      CROSS JOIN release_members ON release_members.submission = case_submissions.submission
      CROSS JOIN releases ON releases.id = release AND leaf_index IS NOT NULL
@@ -219,12 +226,18 @@ impl Recipients for SqlLedger {
     ) -> BoxFuture<'_, Result<Vec<(RecipientState, u64)>, StoreError>> {
         async move {
             let query = db::query_as(STATES).bind(case.as_bytes().to_vec());
-            let rows: Vec<(String, i64)> = query.fetch_all(&self.readers).await?;
-            let count = |(word, count): &(String, i64)| {
-                let state = RecipientState::parse(word);
-                Ok((state.ok_or_else(|| corrupt("recipient", 0))?, index_of(*count)?.0))
-            };
-            rows.iter().map(count).collect()
+            let rows: Vec<(String, Vec<u8>)> = query.fetch_all(&self.readers).await?;
+            if rows.iter().any(|(word, _)| RecipientState::parse(word).is_none()) {
+                return Err(corrupt("recipient", 0));
+            }
+            let (mut counted, mut counts) = (std::collections::HashSet::new(), Vec::new());
+            for state in LEAST_SETTLED_FIRST {
+                let own = rows.iter().filter(|(word, _)| word == state.as_str());
+                let count = own.filter(|(_, key)| counted.insert(key)).count() as u64;
+                counts.extend((count > 0).then_some((state, count)));
+            }
+            counts.sort_unstable_by_key(|(state, _)| state.as_str());
+            Ok(counts)
         }
         .boxed()
     }

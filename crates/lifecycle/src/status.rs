@@ -1,0 +1,118 @@
+//! The words for where a submission stands.
+
+use attestry_proof::payload::status::SubmissionStatus;
+use attestry_vocabulary::{State, Verdict};
+
+/// What the statements about a submission come to.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Facts {
+    /// Whether it has every attestation that clearance needs.
+    pub is_complete: bool,
+    /// The review of its current version.
+    pub review: Option<Verdict>,
+    /// Whether it is cleared for any purpose.
+    pub is_cleared: bool,
+    /// Whether all consent was withdrawn.
+    pub is_withdrawn: bool,
+    /// Whether a legal hold suspends its use. One that only preserves does not.
+    pub is_stopped: bool,
+    /// Whether a case quarantines it.
+    pub is_quarantined: bool,
+    /// Whether its erasure is ordered.
+    pub is_ordered: bool,
+    /// Whether that erasure is complete.
+    pub is_erased: bool,
+}
+
+/// A status that a submission can have. Several can apply at once.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Status {
+    /// A status that the released `state` field has a word for.
+    Is(State),
+    /// A legal hold covers it.
+    Held,
+}
+
+impl Status {
+    /// Every status.
+    pub fn all() -> impl Iterator<Item = Self> {
+        State::ALL.iter().copied().map(Self::Is).chain([Self::Held])
+    }
+
+    /// Its word.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Is(state) => state.as_str(),
+            Self::Held => "held",
+        }
+    }
+
+    /// The values of [`Facts::state`] among which submissions with this status are; `None` if it can be any.
+    #[must_use]
+    pub fn states(self) -> Option<Vec<State>> {
+        match self {
+            Self::Held | Self::Is(State::Uncleared) => None,
+            Self::Is(State::Withdrawn) => Some(vec![State::Withdrawn, State::Quarantined]),
+            Self::Is(state) => Some(vec![state]),
+        }
+    }
+}
+
+impl Facts {
+    /// The word in the API's `state` field and in policies. A quarantine hides a withdrawal here, and a hold does not show.
+    #[must_use]
+    pub const fn state(self) -> State {
+        match self.review {
+            _ if self.is_erased || self.is_ordered => State::Erased,
+            _ if self.is_quarantined => State::Quarantined,
+            _ if self.is_withdrawn => State::Withdrawn,
+            _ if self.is_cleared => State::Cleared,
+            Some(Verdict::Accepted) => State::Reviewed,
+            Some(Verdict::SentBack) => State::SentBack,
+            None if self.is_complete => State::Attested,
+            None => State::Received,
+        }
+    }
+
+    /// The one status that people are shown. A withdrawal always opens a case, so that quarantine is no news.
+    #[must_use]
+    pub const fn status(self) -> Status {
+        match self.state() {
+            State::Quarantined if self.is_withdrawn => Status::Is(State::Withdrawn),
+            State::Attested | State::Reviewed | State::Cleared if self.is_stopped => Status::Held,
+            state => Status::Is(state),
+        }
+    }
+
+    /// Whether a status applies. Erased work has no other.
+    #[must_use]
+    pub fn has(self, status: Status) -> bool {
+        match (status, self.state()) {
+            (_, State::Erased) => status == Status::Is(State::Erased),
+            (Status::Held, _) => self.is_stopped,
+            (Status::Is(State::Withdrawn), _) => self.is_withdrawn,
+            (Status::Is(State::Uncleared), state) => state != State::Cleared,
+            (Status::Is(asked), state) => asked == state,
+        }
+    }
+
+    /// The statuses that apply besides [`Self::status`] and that do not follow from it.
+    pub fn further_statuses(self) -> impl Iterator<Item = Status> {
+        let independent = [Status::Is(State::Quarantined), Status::Held];
+        independent.into_iter().filter(move |it| self.has(*it) && *it != self.status())
+    }
+
+    /// The status to publish in the log. Work that was never cleared has none, unless it is withdrawn or erased.
+    #[must_use]
+    pub const fn public_status(self, was_published: bool) -> Option<SubmissionStatus> {
+        Some(match () {
+            () if self.is_erased => SubmissionStatus::Erased,
+            () if self.is_withdrawn => SubmissionStatus::Withdrawn,
+            () if self.is_quarantined && was_published => SubmissionStatus::Quarantined,
+            () if self.is_cleared => SubmissionStatus::Cleared,
+            () if was_published => SubmissionStatus::Uncleared,
+            () => return None,
+        })
+    }
+}

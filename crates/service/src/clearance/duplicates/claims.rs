@@ -1,0 +1,180 @@
+//! Copies of content that a third party objects to are blocked from its quarantine on, and released if the claim fails.
+
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
+    time::{Duration, Instant},
+};
+
+use attestry_proof::{hash::Hash, payload::flags::Flag, size::LeafIndex};
+use attestry_store::{
+    clearance::duplicates::FlaggedFile,
+    legal::{ConcernedSubmission, scope::Claim},
+};
+use uuid::Uuid;
+
+use super::{Contents, similar::Examined};
+use crate::{
+    ServiceError,
+    clearance::{ClearanceService, status::left_for_later},
+};
+
+/// How long one round looks for copies. The rest of a large case follows in later rounds.
+const ROUND: Duration = Duration::from_secs(2);
+
+/// What this process has done about claims. Losing it costs one more search for each.
+#[derive(Default)]
+pub(in crate::clearance) struct Followed {
+    /// The claims whose copies are flagged; `None` until the existing flags are checked.
+    claims: Option<HashSet<Claim>>,
+    /// The case step after which nothing was left to do.
+    until: Option<LeafIndex>,
+}
+
+impl ClearanceService {
+    /// Flags the copies of newly claimed content, and checks the flagged ones again when a claim has ended.
+    pub(crate) async fn follow_claims(&self) -> Result<(), ServiceError> {
+        let Some(store) = self.kernel.ledger.legal().scope() else { return Ok(()) };
+        let mut followed = self.followed_claims.lock().await;
+        let step = store.last_case_step().await?;
+        if step == followed.until {
+            return Ok(());
+        }
+        let claims: HashSet<Claim> = store.claims().await?.into_iter().collect();
+        if followed.claims.as_ref().is_none_or(|known| !known.is_subset(&claims)) {
+            if !self.compare_again(store.disputed().await?).await {
+                return Ok(());
+            }
+            followed.claims.get_or_insert_default().retain(|it| claims.contains(it));
+        }
+        let known = followed.claims.get_or_insert_default();
+        let new: Vec<Claim> = claims.difference(known).copied().collect();
+        if !new.is_empty() {
+            self.intake.complete_texts().await?;
+        }
+        let started = Instant::now();
+        for claim in new.into_iter().take_while(|_| started.elapsed() < ROUND) {
+            match self.copies_of_claimed(claim).await {
+                Ok(copies) => known.extend(self.compare_again(copies).await.then_some(claim)),
+                Err(error) => left_for_later(claim.submission, Err(error)),
+            }
+        }
+        followed.until = step.filter(|_| known.len() == claims.len());
+        Ok(())
+    }
+
+    async fn copies_of_claimed(&self, claim: Claim) -> Result<BTreeSet<Uuid>, ServiceError> {
+        let Some(target) = self.target_of(claim).await? else { return Ok(BTreeSet::new()) };
+        match self.copies_to_list(&target, true).await {
+            // Its erasure has flagged the copies.
+            Err(_) if self.is_destroyed(claim.submission).await? => Ok(BTreeSet::new()),
+            copies => Ok(copies?.into_iter().map(|(copy, _)| copy).collect()),
+        }
+    }
+
+    /// Brings flags and decisions up to date. Returns whether that is complete.
+    async fn compare_again(&self, submissions: impl IntoIterator<Item = Uuid>) -> bool {
+        let mut is_complete = true;
+        for submission in Vec::from_iter(submissions) {
+            let compare = async {
+                let record = self.kernel.ledger.submission(submission).await?;
+                let Some(record) = record.filter(|it| !it.ordered) else { return Ok(true) };
+                let about = self.kernel.statements_about(submission).await?;
+                let compared = self.compare_with_others(&record, &about).await?;
+                self.decide_due(submission).await?;
+                Ok(!compared.is_partial)
+            };
+            let compared: Result<bool, ServiceError> = Box::pin(compare).await;
+            is_complete &= matches!(compared, Ok(true));
+            left_for_later(submission, compared.map(drop));
+        }
+        is_complete
+    }
+
+    /// What a claim names in its submission.
+    async fn target_of(&self, claim: Claim) -> Result<Option<ConcernedSubmission>, ServiceError> {
+        let previous = claim.submission.as_u128().checked_sub(1).map(Uuid::from_u128);
+        let next = self.kernel.ledger.legal().concerned(claim.case, previous, 1).await?.pop();
+        Ok(next.filter(|it| it.submission == claim.submission))
+    }
+
+    /// Makes a submission's `disputed-content` flags match the claims on other submissions.
+    pub(super) async fn flag_disputed(
+        &self,
+        submission: Uuid,
+        contents: &Contents,
+        texts: &[&Examined],
+        is_partial: bool,
+    ) -> Result<(), ServiceError> {
+        let disputed = self.disputed_files(submission, contents, texts).await?;
+        let mut stale = self.intake.flagged(submission).await?;
+        // A new claim ends the waiver of an earlier one, so its flag is written anew.
+        stale.retain(|it| {
+            let is_stale = |claim: &Claim| claim.since >= it.since;
+            it.flag == Flag::DisputedContent
+                && disputed.get(&it.sha256).map_or(!is_partial, is_stale)
+        });
+        self.intake.unflag(stale).await?;
+        let (flag, size) = (Flag::DisputedContent, self.kernel.log.head().size.0);
+        let flagged = |(sha256, claim): (Hash, Claim)| {
+            let since = LeafIndex(size.max(claim.since.0 + 1));
+            FlaggedFile { submission, sha256, flag, other: Some(claim.submission), since }
+        };
+        self.intake.flag(disputed.into_iter().map(flagged).collect()).await.map(drop)
+    }
+
+    /// The files that are copies of claimed content, each with the newest such claim.
+    async fn disputed_files(
+        &self,
+        submission: Uuid,
+        contents: &Contents,
+        texts: &[&Examined],
+    ) -> Result<BTreeMap<Hash, Claim>, ServiceError> {
+        let mut disputed = BTreeMap::new();
+        let Some(store) = self.kernel.ledger.legal().scope() else { return Ok(disputed) };
+        let mut claims = store.claims().await?;
+        claims.retain(|it| it.submission != submission);
+        if claims.is_empty() {
+            return Ok(disputed);
+        }
+        claims.sort_unstable_by_key(|it| it.since);
+        let mut holders =
+            self.intake.listing_any(&Vec::from_iter(contents.paths.keys().copied())).await?;
+        let mut similar: HashMap<Uuid, Vec<(Hash, u64)>> = HashMap::new();
+        for text in texts {
+            for (holder, id) in &text.copies {
+                similar.entry(*holder).or_default().push((text.file, *id));
+            }
+        }
+        holders.extend(similar.keys());
+        for claim in claims.into_iter().filter(|it| holders.contains(&it.submission)) {
+            let claimed = match self.claimed_files(claim, contents).await {
+                Err(_) if self.is_destroyed(claim.submission).await? => continue,
+                claimed => claimed?,
+            };
+            let ids: HashSet<u64> = self.intake.file_ids(&claimed).await?.into_iter().collect();
+            let edited = similar.get(&claim.submission).into_iter().flatten();
+            let edited = edited.filter(|(_, id)| ids.contains(id)).map(|(file, _)| *file);
+            let exact = claimed.into_iter().filter(|file| contents.paths.contains_key(file));
+            disputed.extend(exact.chain(edited).map(|file| (file, claim)));
+        }
+        Ok(disputed)
+    }
+
+    /// The files that an erasure would ban, and small ones that a case names or that make up a deliverable like `copy`.
+    async fn claimed_files(
+        &self,
+        claim: Claim,
+        copy: &Contents,
+    ) -> Result<Vec<Hash>, ServiceError> {
+        let Some(target) = self.target_of(claim).await? else { return Ok(Vec::new()) };
+        let mut files = match &target.files {
+            Some(named) => named.clone(),
+            None => {
+                let shared = copy.shared_with(&self.contents_of(claim.submission).await?);
+                [self.bannable(&target).await?, shared].concat()
+            }
+        };
+        files.retain(|file| *file != Hash::of(b""));
+        Ok(files)
+    }
+}

@@ -1,0 +1,175 @@
+//! Looks at the outcome of an erasure before the service asserts it: in a statement, by closing a case, or in a certificate.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet, btree_map::Entry};
+
+use attestry_export::erasure::{Erasure, Findings};
+use attestry_proof::{
+    hash::Hash,
+    payload::{
+        access::{AccessAct, AccessObject},
+        consumer::RunKind,
+        erasure::ErasureScope,
+    },
+    size::LeafIndex,
+};
+use attestry_store::{
+    legal::{CaseRecord, ConcernedSubmission},
+    releases::uses::UsesOf,
+};
+use uuid::Uuid;
+
+use crate::{ServiceError, legal::LegalService};
+
+/// Reported uses that are read at once.
+const USES_PAGE: u32 = 200;
+
+/// An access to a submission, with its position in the log.
+pub(super) type Opened = (u64, AccessAct, AccessObject);
+
+fn target_of(erasure: &Erasure) -> ConcernedSubmission {
+    let files = match &erasure.scope {
+        ErasureScope::Everything => None,
+        ErasureScope::Files(files) => Some(files.iter().map(|file| file.0).collect()),
+    };
+    ConcernedSubmission { submission: erasure.erased.subject.0, files }
+}
+
+/// Adds the accesses to one submission that took a copy of what these erasures of it destroyed.
+pub(super) fn count_copies_taken(found: &mut Findings, erasures: &[Erasure], opened: &[Opened]) {
+    for (index, act, object) in opened {
+        let had_content = |erasure: &Erasure| match (object, &erasure.scope) {
+            _ if *index > erasure.index => false,
+            (AccessObject::File(file), ErasureScope::Files(files)) => files.contains(file),
+            (AccessObject::File(_), ErasureScope::Everything) => true,
+            _ => *act == AccessAct::Export,
+        };
+        if erasures.iter().any(had_content) {
+            found.downloads += usize::from(*act == AccessAct::Download);
+            found.exports += usize::from(*act == AccessAct::Export);
+        }
+    }
+}
+
+impl LegalService {
+    /// The submissions of which something that should be erased still has a key or a stored file.
+    pub(in crate::legal) async fn still_readable(
+        &self,
+        targets: &[&ConcernedSubmission],
+    ) -> Result<HashSet<Uuid>, ServiceError> {
+        let whole = targets.iter().filter(|it| it.files.is_none()).map(|it| it.submission);
+        let mut left =
+            HashSet::from_iter(self.kernel.vault.not_destroyed(&Vec::from_iter(whole)).await?);
+        for ConcernedSubmission { submission, files } in targets {
+            if let Some(files) = files
+                && !self.kernel.vault.stored(*submission, files).await?.is_empty()
+            {
+                left.insert(*submission);
+            }
+        }
+        Ok(left)
+    }
+
+    /// Whether every flagged copy of a case's content has been decided about since, so that none is still offered unseen.
+    pub(super) async fn are_copies_decided(
+        &self,
+        record: &CaseRecord,
+    ) -> Result<bool, ServiceError> {
+        let Some(store) = self.intake.duplicates() else { return Ok(true) };
+        for target in self.concerned_by(record.id).await? {
+            for copy in store.flagged_for(target.submission).await? {
+                if self.kernel.ledger.people().is_undecided(copy.submission).await? {
+                    return Ok(false);
+                }
+            }
+        }
+        Ok(true)
+    }
+
+    /// Checks the erasures of a certificate, and adds what is left of their content.
+    pub(super) async fn check_erasures(
+        &self,
+        case: Uuid,
+        erasures: &[Erasure],
+        found: &mut Findings,
+    ) -> Result<(), ServiceError> {
+        let targets: Vec<ConcernedSubmission> = erasures.iter().map(target_of).collect();
+        found.still_readable.extend(self.still_readable(&Vec::from_iter(&targets)).await?);
+        let mut copies = BTreeSet::new();
+        for (erasure, ConcernedSubmission { submission, files }) in erasures.iter().zip(&targets) {
+            if erasure.draft.is_some() {
+                continue;
+            }
+            let unknown =
+                self.intake.never_held(*submission, files.as_deref().unwrap_or_default()).await?;
+            found.never_held.extend(unknown.into_iter().map(|file: Hash| (*submission, file)));
+            copies
+                .extend(self.intake.flagged_for(*submission).await?.iter().map(|it| it.submission));
+        }
+        found.related_files =
+            BTreeSet::from_iter(self.intake.other_versions(&targets).await?).len();
+        for copy in copies {
+            if let Some(copy) = self.kernel.ledger.submission(copy).await?.filter(|it| !it.ordered)
+            {
+                found.copies += 1;
+                found.copies_cleared += usize::from(!copy.cleared.is_empty());
+            }
+        }
+        let successions = self.kernel.log.lineage().successions().iter();
+        let mut lossy =
+            successions.filter(|it| it.last_head.as_ref().is_none_or(|head| head.size > it.size));
+        if let Some(restored) = lossy.next_back().map(|it| it.size) {
+            for target in &targets {
+                let record = self.kernel.ledger.submission(target.submission).await?;
+                found.has_lost_records |= record.is_some_and(|it| it.opened.0 < restored);
+            }
+        }
+        self.add_uses(case, &targets, found).await
+    }
+
+    /// Adds the runs that used these submissions, in a release that had what the case erased.
+    async fn add_uses(
+        &self,
+        case: Uuid,
+        targets: &[ConcernedSubmission],
+        found: &mut Findings,
+    ) -> Result<(), ServiceError> {
+        let submissions: HashSet<Uuid> = targets.iter().map(|it| it.submission).collect();
+        let (mut affected, mut models) = (BTreeMap::new(), BTreeSet::new());
+        let mut before = LeafIndex(u64::MAX);
+        loop {
+            let page =
+                self.kernel.ledger.uses().uses(UsesOf::Case(case), None, before, USES_PAGE).await?;
+            let Some(last) = page.last() else { break };
+            before = last.index;
+            for run in self.releases.tell_uses(page).await? {
+                let release = run.release;
+                let members: &Vec<Uuid> = match affected.entry(release.id) {
+                    Entry::Occupied(known) => known.into_mut(),
+                    Entry::Vacant(new) => new.insert(
+                        self.kernel
+                            .ledger
+                            .recipients()
+                            .concerned_in(case, release.id, u32::MAX)
+                            .await?,
+                    ),
+                };
+                let named = run.said.members.named();
+                let was_used = |id: &Uuid| named.is_empty() || named.iter().any(|it| it.0 == *id);
+                if !members.iter().any(|id| submissions.contains(id) && was_used(id)) {
+                    continue;
+                }
+                match run.said.kind {
+                    RunKind::Training => {
+                        models.insert((
+                            run.said.model.to_string(),
+                            format!("{} {}", release.program, release.version),
+                        ));
+                    }
+                    RunKind::Evaluation => found.evaluations += 1,
+                }
+            }
+        }
+        found.trained_models.extend(models);
+        Ok(())
+    }
+}

@@ -1,0 +1,113 @@
+//! Claims on content, and the releases that a case spares.
+
+use attestry_proof::{hash::Hash, size::LeafIndex};
+use futures_util::FutureExt as _;
+use uuid::Uuid;
+
+use super::submission_of;
+use crate::{
+    confidential::Answer,
+    db,
+    ledger::StoreError,
+    legal::scope::{Claim, Scope},
+    sql::{
+        ledger::SqlLedger,
+        read::{corrupt, index_of},
+    },
+};
+
+/// The service suspends work on these grounds by itself, and they say nothing about anyone else's copy.
+const CLAIMS: &str =
+    "SELECT cases.id, cases.concerned, submissions.id, coalesce(locked_index, step_index)
+    FROM submissions INDEXED BY submissions_quarantined
+    CROSS JOIN case_submissions ON case_submissions.submission = submissions.id AND locked = 1
+    CROSS JOIN cases ON cases.id = case_id
+    WHERE quarantined > 0 AND erased_index IS NULL AND channel NOT IN ('withdrawal', 'retention')
+        AND ground NOT IN ('withdrawal', 'retention', 'misuse')";
+
+/// The list may have changed since the caller read it.
+const SPARE: &str = "INSERT INTO spared_releases (case_id, submission, release)
+    SELECT id, ?3, ?4 FROM cases WHERE id = ?1 AND concerned = ?2 ON CONFLICT DO NOTHING";
+
+fn digest(bytes: &[u8]) -> Result<Hash, StoreError> {
+    Hash::from_slice(bytes).ok_or_else(|| corrupt("digest", 0))
+}
+
+impl Scope for SqlLedger {
+    fn claims(&self) -> Answer<'_, Vec<Claim>> {
+        type Row = (Vec<u8>, Vec<u8>, Vec<u8>, i64);
+        let claim = |(case, list, submission, since): Row| {
+            Ok(Claim {
+                case: submission_of(&case)?,
+                list: digest(&list)?,
+                submission: submission_of(&submission)?,
+                since: index_of(since)?,
+            })
+        };
+        async move {
+            db::query_as(CLAIMS).fetch_all(&self.readers).await?.into_iter().map(claim).collect()
+        }
+        .boxed()
+    }
+
+    fn last_case_step(&self) -> Answer<'_, Option<LeafIndex>> {
+        async move {
+            let query = db::query_scalar("SELECT max(leaf_index) FROM case_history");
+            let last: Option<i64> = query.fetch_one(&self.readers).await?;
+            last.map(index_of).transpose()
+        }
+        .boxed()
+    }
+
+    fn disputed(&self) -> Answer<'_, Vec<Uuid>> {
+        const SQL: &str =
+            "SELECT DISTINCT submission FROM flagged_files WHERE flag = 'disputed-content'";
+        async move {
+            let rows: Vec<Vec<u8>> = db::query_scalar(SQL).fetch_all(&self.readers).await?;
+            rows.iter().map(|id| submission_of(id)).collect()
+        }
+        .boxed()
+    }
+
+    fn released_lists(&self, submission: Uuid) -> Answer<'_, Vec<(Uuid, [Hash; 2])>> {
+        const SQL: &str =
+            "SELECT release, request, deliverable FROM release_members WHERE submission = ?";
+        let lists = |(release, request, deliverable): (Vec<u8>, Vec<u8>, Vec<u8>)| {
+            Ok((submission_of(&release)?, [digest(&request)?, digest(&deliverable)?]))
+        };
+        async move {
+            let query = db::query_as(SQL).bind(submission.as_bytes().to_vec());
+            query.fetch_all(&self.readers).await?.into_iter().map(lists).collect()
+        }
+        .boxed()
+    }
+
+    fn spare<'a>(
+        &'a self,
+        (case, list): (Uuid, Hash),
+        submission: Uuid,
+        releases: &'a [Uuid],
+    ) -> Answer<'a, ()> {
+        async move {
+            let mut transaction = self.writer.begin().await?;
+            for release in releases {
+                let query = db::query(SPARE).bind(case.as_bytes().to_vec()).bind(list.0.to_vec());
+                let query = query.bind(submission.as_bytes().to_vec());
+                query.bind(release.as_bytes().to_vec()).execute(&mut *transaction).await?;
+            }
+            Ok(transaction.commit().await?)
+        }
+        .boxed()
+    }
+
+    fn ids_like(&self, id: Uuid) -> Answer<'_, Vec<Uuid>> {
+        const SQL: &str = "SELECT id FROM submissions WHERE substr(id, 1, 4) = ? OR substr(id, 13, 4) = ? LIMIT 16";
+        async move {
+            let (start, end) = (id.as_bytes()[..4].to_vec(), id.as_bytes()[12..].to_vec());
+            let rows: Vec<Vec<u8>> =
+                db::query_scalar(SQL).bind(start).bind(end).fetch_all(&self.readers).await?;
+            rows.iter().map(|id| submission_of(id)).collect()
+        }
+        .boxed()
+    }
+}
