@@ -11,3 +11,10 @@ CREATE TABLE spared_releases (
     release    BYTEA NOT NULL CHECK (length(release) = 16),
     PRIMARY KEY (case_id, submission, release)
 );
+
+-- Old versions of cleared work whose recipients were last told to preserve them because of a legal hold.
+CREATE TABLE deferred_copies (
+    submission BYTEA NOT NULL CHECK (length(submission) = 16),
+    release    BYTEA NOT NULL CHECK (length(release) = 16),
+    PRIMARY KEY (submission, release)
+);

@@ -412,3 +412,26 @@ pub fn copied(from: &Path, to: &Path) -> PathBuf {
     }
     to.to_owned()
 }
+
+#[test]
+fn an_amendment_with_the_same_files_leaves_a_release_usable() {
+    let scene = reviewed_program();
+    scene.join("pilot", "admin", "eve");
+    scene.join("pilot", "consumer", "lab");
+    let id = scene.submission_of("cara");
+    accept(&scene, "rosa", &id);
+    let released = Released { scene, ids: [id.clone(), id.clone()] };
+    released.create("1.0");
+    released.scene.trust();
+    assert_eq!(released.export("1.0", "release").0, DONE);
+    released.scene.amend("cara", &id, "again").exits(DONE);
+    accept(&released.scene, "rosa", &id);
+    assert_eq!(released.export("1.0", "release").0, DONE);
+    let purged =
+        released.scene.run("lab", &["purge", &released.scene.at("release")]).exits(DONE).json();
+    assert_eq!(
+        [&purged["removed"], &purged["suspended"], &purged["cleared_anew"]],
+        [&json!([]); 3]
+    );
+    assert!(released.scene.path("release/submissions").join(&id).exists());
+}

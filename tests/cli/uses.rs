@@ -143,3 +143,16 @@ fn a_use_for_another_purpose_is_signed_with_an_exception() {
         assert_eq!(payload.contains("but was used for"), has_exception, "{payload}");
     }
 }
+
+#[test]
+fn purge_warns_when_a_reported_model_is_not_declared() {
+    let released = Released::taken_along();
+    let (scene, folder) = (&released.scene, released.scene.at("release"));
+    let trained =
+        ["use", "pilot", "1.0", "--run", "r1", "--kind", "training", "--model", "finch-2", "--yes"];
+    scene.run("lab", &trained).exits(DONE);
+    released.withdraw(&released.ids[0]);
+    let purge =
+        ["purge", &folder, "--copies", "none", "--backups", "none", "--derived", "none", "--yes"];
+    scene.run("lab", &purge).exits(DONE).says("reported training finch-2");
+}

@@ -138,7 +138,10 @@ impl World {
         let recall =
             recalls(self.facts(), self.is_held(), &Vec::from_iter((0..2).filter_map(released)));
         let instruction = |(at, it): (u64, Download)| {
-            let status = (self.facts().public_status(true).expect("a status was published"), recall.as_deref());
+            let status = (
+                self.facts().public_status(true).expect("a status was published"),
+                recall.as_deref(),
+            );
             let is_cleared = self.is_cleared(it.purpose);
             let version = match is_cleared && it.version != self.version {
                 false => Version::Current,

@@ -27,3 +27,10 @@ CREATE TABLE spared_releases (
     release    BLOB NOT NULL CHECK (length(release) = 16),
     PRIMARY KEY (case_id, submission, release)
 ) STRICT, WITHOUT ROWID;
+
+-- Old versions of cleared work whose recipients were last told to preserve them because of a legal hold.
+CREATE TABLE deferred_copies (
+    submission BLOB NOT NULL CHECK (length(submission) = 16),
+    release    BLOB NOT NULL CHECK (length(release) = 16),
+    PRIMARY KEY (submission, release)
+) STRICT, WITHOUT ROWID;

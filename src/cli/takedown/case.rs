@@ -169,7 +169,7 @@ fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure>
     let case =
         block_on(async { arguments.caller.connect().await?.case_shown(arguments.case).await })?;
     output.heading(format_args!("case {}", case.details.case.id));
-    output.line(told(&case.details));
+    output.line(told(&case));
     tell_contractors(&case, output);
     for submission in &case.without_address {
         output.line(format_args!(
@@ -212,7 +212,7 @@ fn tell_contractors(case: &CaseShown, output: &Output) {
 }
 
 /// A case, in lines.
-fn told(details: &CaseDetails) -> String {
+fn told(CaseShown { details, paused_deadlines, .. }: &CaseShown) -> String {
     let CaseDetails { case, concerned, notice, history, next, approvals, .. } = details;
     let mut text = format!(
         "  {} in {}, by {}: {}\n",
@@ -228,7 +228,7 @@ fn told(details: &CaseDetails) -> String {
     for entry in history {
         line(format_args!("  {}  {}", entry.at, super::names::case(&entry.state)));
     }
-    for told in times_of(details) {
+    for told in times_of(details, paused_deadlines) {
         line(format_args!("  {told}"));
     }
     if concerned.is_empty() {
@@ -280,11 +280,12 @@ fn told(details: &CaseDetails) -> String {
 }
 
 /// Times that run or ran, and those that were made longer, a line each.
-fn times_of(details: &CaseDetails) -> Vec<String> {
+fn times_of(details: &CaseDetails, paused: &[String]) -> Vec<String> {
     let mut lines = Vec::new();
     for clock in &details.clocks {
         let how = match (&clock.met, clock.overdue) {
             (Some(met), _) => format!("met {met}"),
+            (None, _) if paused.contains(&clock.name) => "paused by a legal hold".to_owned(),
             (None, true) => format!("OVERDUE since {}", clock.due),
             (None, false) => format!("due {}", clock.due),
         };
@@ -453,7 +454,7 @@ fn approve(arguments: &ApproveArguments, output: &Output) -> Result<ExitCode, Fa
         let shown = client.case_shown(arguments.case).await?;
         let body = case_approval(&shown.details, note)?;
         // What is agreed to is shown before it is signed.
-        output.line(told(&shown.details));
+        output.line(told(&shown));
         tell_contractors(&shown, output);
         tell_related(&shown, output);
         state(&client, body, &arguments.signing, output).await

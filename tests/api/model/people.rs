@@ -52,7 +52,7 @@ impl World {
         let (server, new) = (&self.server, &self.facts.seats.last().unwrap().key);
         for it in self.facts.submissions.iter_mut().filter(|it| !it.is_erased) {
             let seat = &self.facts.seats[it.seat];
-            if reason == "misuse" && (seat.person, seat.program) == (person, program) {
+            if reason == "misuse" && seat.person == person {
                 it.is_suspended |= !it.is_withdrawn;
                 it.was_in_case = true;
                 self.seen.insert("work suspended for misuse");

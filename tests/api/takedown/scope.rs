@@ -1,5 +1,6 @@
 //! A case reaches what it should and no more, and its certificate says what was found.
 
+use attestry::store::outbox::Channel;
 use attestry_proof::{
     hash::Hash,
     payload::{
@@ -18,8 +19,8 @@ use crate::api::{
     recipients::Taken,
     sessions::sign_in,
     support::{
-        Answer, Files, Server, Step, Work, fsck, hold, hold_in, hold_on, hold_release, hold_under,
-        new_id, used,
+        Answer, Files, MailServer, Server, Step, Work, courier, fsck, hold, hold_in, hold_on,
+        hold_release, hold_under, new_id, used,
     },
 };
 
@@ -303,4 +304,63 @@ async fn every_status_that_applies_is_shown_and_found() {
             found.as_array().unwrap().iter().map(|it| it["submission"].clone()).collect();
         assert_eq!(found, json!(ids), "{status}");
     }
+}
+
+#[tokio::test]
+async fn a_hold_that_only_preserves_tells_the_recipients_of_an_old_version_when_it_begins_and_ends()
+{
+    let office = Office::on(Server::start().await).await;
+    let (scene, id) = (&office.scene, new_id());
+    let (server, officer) = (&scene.server, &scene.first);
+    let admin = server.person(&["admin"], "eve@example.org").await;
+    let lab = server.person(&["consumer"], "lab@example.org").await;
+    let releases = "/api/v1/programs/pilot/releases";
+    for memo in ["First", "Second"] {
+        let work =
+            version(scene, id, [&[("a.txt", b"Please write it.")], &[("b.txt", memo.as_bytes())]])
+                .await;
+        office.accept(&work, &scene.owner).await;
+        if memo == "First" {
+            let body = json!({ "version": "1", "purpose": "training" });
+            server.post(releases).json(&body).by(&admin).send().await.status(201);
+            server.get(format!("{releases}/1/content")).by(&lab).send().await.status(200);
+        }
+    }
+    let mut post = MailServer::start().await;
+    let mut last_subject = async || {
+        server.service.catch_up().await.unwrap();
+        let due =
+            server.service.ledger().outbox().due(Channel::Mail, i64::MAX, 100).await.unwrap().len();
+        server.service.send_due(Some(&mut courier(post.port))).await.unwrap();
+        let mut last = None;
+        for _ in 0..due {
+            post.next().await;
+            let message = post.next().await;
+            last = Some(message).filter(|it| it["to"][0] == "lab@example.org").or(last);
+        }
+        last.map(|it| it.to_string())
+    };
+    assert!(last_subject().await.is_some());
+    let hold = matter_id();
+    let preserving =
+        hold_under(server, (officer, "pilot", "preservation"), (hold, hold_on(&[id])), &[]);
+    server.send(&preserving, officer).await.status(201);
+    assert!(last_subject().await.unwrap().contains("but preserve your copies"));
+    assert_eq!(last_subject().await, None);
+    server.send(&hold_release(server, officer, hold), officer).await.status(201);
+    assert!(last_subject().await.unwrap().contains("Superseded: delete your copies"));
+    assert_eq!(last_subject().await, None);
+}
+
+#[tokio::test]
+async fn a_hold_pauses_the_recipients_deadline() {
+    let taken = Taken::new().await;
+    let Taken { officers, works: [work, _], .. } = &taken;
+    let (server, officer) = (taken.server(), &officers.first);
+    let case = officers.objected(work).await;
+    assert_eq!(officers.reaches(case, "propagating").await["paused_deadlines"], json!([]));
+    server.send(&hold(server, officer, matter_id(), HoldScope::Program), officer).await.status(201);
+    assert_eq!(server.case(officer, case).await["paused_deadlines"], json!(["tell-recipients"]));
+    let page = super::routing::page(server, officer, &format!("/cases/{case}")).await;
+    assert!(page.contains("Paused by a legal hold"));
 }

@@ -116,6 +116,9 @@ pub struct CaseShown {
     /// 100 submissions.
     #[serde(default)]
     pub related_files: Vec<String>,
+    /// The names of the deadlines that do not run, because a legal hold defers every outstanding deletion.
+    #[serde(default)]
+    pub paused_deadlines: Vec<String>,
 }
 
 /// A case's list as the service has kept it.

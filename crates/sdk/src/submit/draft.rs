@@ -87,7 +87,8 @@ impl Draft {
         scan: &CheckedScan,
         statements: impl FnOnce(&Context<'_>, &[&Manifest]) -> Result<Vec<Payload>, AnswersError>,
     ) -> Result<Self, Failure> {
-        let sides = hash_sides(&job.files, job.progress)?;
+        let mut sides = hash_sides(&job.files, job.progress)?;
+        super::unchanged::keep_lists(&mut sides, &job.earlier_lists);
         let manifests: Vec<&Manifest> = sides.iter().map(|side| &side.manifest).collect();
         let mut files = manifests.iter().flat_map(|manifest| manifest.files());
         if let Some(file) = files.find(|file| !scan.contains(&file.path, file.sha256)) {

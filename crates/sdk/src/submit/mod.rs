@@ -13,6 +13,7 @@ mod history;
 mod preparation;
 mod request;
 mod resume;
+mod unchanged;
 mod upload;
 
 use std::path::{Path, PathBuf};

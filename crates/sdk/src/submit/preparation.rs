@@ -38,6 +38,8 @@ pub struct Preparation<'a> {
     pub(super) rules: RuleSet,
     pub(super) copies: CopyRecord,
     task: Task,
+    /// The amended submission's file lists that the selected files may equal.
+    pub(super) earlier_lists: Vec<attestry_proof::manifest::Manifest>,
     /// The statements that an amendment supersedes.
     pub amends: Option<Newest>,
     /// The clause texts in force.
@@ -77,8 +79,13 @@ impl<'a> Preparation<'a> {
         let answers = answers.map(|it| it.clone().with_removals(&copies.done.removed));
         progress.check()?;
         let task = request::complete(submission, &Scanner::new(rules.clone()), &mut files[0])?;
+        let earlier_lists = match submission.amend {
+            Some(id) => super::unchanged::lists_like(client, id, &files).await?,
+            None => Vec::new(),
+        };
         Ok(Self {
             task,
+            earlier_lists,
             client,
             submission,
             progress,

@@ -189,6 +189,10 @@ impl ClearanceService {
         matter: &Matter,
         purposes: PurposeSet,
     ) -> Result<Vec<Decided>, ServiceError> {
+        // An amendment's end of the clearance is published first, or consumers would not see that the files changed.
+        if matter.record.due_word().is_some() {
+            self.publish_status(matter.record.id).await?;
+        }
         let mut decided = Vec::new();
         for purpose in purposes.iter() {
             decided.extend(self.decide(matter, purpose).await?);

@@ -52,6 +52,30 @@ impl IdentityService {
         key: Thumbprint,
         with_names: bool,
     ) -> Result<Option<Appointment>, ServiceError> {
+        Ok(self.appointment_by(key, with_names).await?.map(|(appointment, _)| appointment))
+    }
+
+    /// Whether other programs can rely on the address of a key's holder. A program's own administrator who saw the
+    /// link could have enrolled under any address.
+    pub(crate) async fn has_proven_address(&self, key: Thumbprint) -> Result<bool, ServiceError> {
+        let Some((appointment, inviter)) = self.appointment_by(key, false).await? else {
+            return Ok(false);
+        };
+        Ok(match (appointment.link, inviter) {
+            (Some(LinkRoute::Mailbox | LinkRoute::SingleSignOn | LinkRoute::Host), _) => true,
+            (_, Some(inviter)) => {
+                self.kernel.key(inviter).await?.program == super::enroll::OPERATIONS
+            }
+            (_, None) => false,
+        })
+    }
+
+    /// The appointment, and the inviter's key.
+    async fn appointment_by(
+        &self,
+        key: Thumbprint,
+        with_names: bool,
+    ) -> Result<Option<(Appointment, Option<Thumbprint>)>, ServiceError> {
         let mut record = self.kernel.key(key).await?;
         // Each earlier key was enrolled earlier, so this ends.
         let entry = loop {
@@ -82,7 +106,7 @@ impl IdentityService {
         let by = inviter.map(|_| names.remove(0));
         let (index, at, link) =
             (record.enrolled.0, entry.body().valid_from, invitation.map(|it| it.link));
-        Ok(Some(Appointment { index, at, by, link, approvers: names }))
+        Ok(Some((Appointment { index, at, by, link, approvers: names }, inviter)))
     }
 
     /// Names stay within their program, and a contractor is never named.

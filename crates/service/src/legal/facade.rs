@@ -140,6 +140,8 @@ delegate! {
         submission: Uuid,
         case: Uuid,
     ) -> Result<(Certificate, Findings), ServiceError>;
+    #[doc(hidden)]
+    async fn paused_deadlines(&'a self, case: &'a CaseRecord) -> Result<Vec<String>, ServiceError>;
     async fn require_link(&'a self, secret: &'a str) -> Result<(), ServiceError>;
     async fn answer_by_link(
         &'a self,

@@ -72,7 +72,7 @@ pub struct ReleaseTold {
     pub said: Release,
 }
 
-/// The releases domain: the domains that it depends on.
+/// The releases domain: the domains that it depends on, then its own state.
 pub(crate) struct ReleasesService {
     kernel: Opaque<Arc<Kernel>>,
     transparency: Opaque<Arc<TransparencyService>>,
@@ -80,6 +80,8 @@ pub(crate) struct ReleasesService {
     notifications: Opaque<Arc<NotificationsService>>,
     intake: Opaque<Arc<IntakeService>>,
     clearance: Opaque<Arc<ClearanceService>>,
+    /// The state of the legal holds of which recipients were last notified.
+    holds_notified: tokio::sync::Mutex<Option<(i64, i64)>>,
 }
 
 impl ReleasesService {
@@ -98,6 +100,7 @@ impl ReleasesService {
             notifications: Opaque::new(Arc::clone(notifications)),
             intake: Opaque::new(Arc::clone(intake)),
             clearance: Opaque::new(Arc::clone(clearance)),
+            holds_notified: tokio::sync::Mutex::default(),
         })
     }
 }

@@ -58,7 +58,7 @@ const fn wording(change: Change) -> (&'static str, &'static str, &'static str) {
             "release-recalled",
             "Recalled: do not use these submissions, but preserve your copies for now",
             "They are recalled, and may no longer be used. Keep every copy while the page of the release shows\n\
-             them as suspended, and delete them once it shows them as recalled.",
+             them as suspended, whatever an earlier e-mail said. You will be told when to delete them.",
         ),
         Some(Restriction::Recalled) => (
             "release-recalled",
@@ -70,7 +70,7 @@ const fn wording(change: Change) -> (&'static str, &'static str, &'static str) {
             "release-reinstated",
             "Superseded: do not use these submissions, but preserve your copies for now",
             "They were amended, and the versions in this release may no longer be used. Keep every copy while the\n\
-             page of the release shows them as suspended, and delete them once it shows them as superseded.\n\
+             page of the release shows them as suspended, whatever an earlier e-mail said. You will be told when to delete them.\n\
              Only a later release can have the amended files.",
         ),
         Some(Restriction::Superseded) => (
@@ -93,14 +93,70 @@ impl ReleasesService {
     pub(crate) async fn notify_consumers(&self) -> Result<(), ServiceError> {
         let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(()) };
         let Some((range, submissions)) = store.unnotified(STATUSES_MAX).await? else {
-            return Ok(());
+            return Box::pin(self.notify_of_deferrals()).await;
         };
         let (mut notices, mut earlier) = (Notices::new(), EarlierRequests::new());
         for submission in submissions {
             self.add_notices(submission, range, &mut notices, &mut earlier).await?;
         }
+        let messages = self.write_notices(&notices).await?;
+        let deferred = notices.iter().filter(|((.., change), _)| change.is_deferred);
+        let deferred =
+            deferred.flat_map(|(_, (release, ids))| ids.iter().map(|id| (*id, release.id)));
+        let deferred = Vec::from_iter(deferred);
+        if let Some(deferrals) = store.deferrals().filter(|_| !deferred.is_empty()) {
+            deferrals.note_deferred(&deferred, &[], &[]).await?;
+        }
+        store.note_notified(range, &messages).await?;
+        Box::pin(self.notify_of_deferrals()).await
+    }
+
+    /// Tells the recipients of old versions when a hold that only preserves begins or ends.
+    async fn notify_of_deferrals(&self) -> Result<(), ServiceError> {
+        let recalls = self.kernel.ledger.releases().recalls();
+        let Some(store) = recalls.and_then(|it| it.deferrals()) else { return Ok(()) };
+        let mut notified = self.holds_notified.lock().await;
+        let changes = Some(store.hold_changes().await?);
+        if changes == *notified {
+            return Ok(());
+        }
+        let held = BTreeSet::from_iter(store.held_versions().await?);
+        let told = BTreeSet::from_iter(store.deferred().await?);
+        let (mut notices, mut begun) = (Notices::new(), Vec::new());
+        for version @ (submission, release_id) in held.symmetric_difference(&told) {
+            let is_deferred = held.contains(version);
+            let mut copies =
+                self.kernel.ledger.recipients().with_copies(*submission, COPIES_MAX).await?;
+            copies.retain(|(release, _)| release.id == *release_id);
+            let Some((release, _)) = copies.first() else { continue };
+            let now = self
+                .clearance
+                .disposition_now(*submission, release, Disposition::Suspended)
+                .await?;
+            let restriction = self.restriction_given(now, *submission, release).await?;
+            // Otherwise the work has lost its clearance meanwhile, and its status tells the recipients.
+            let is_held = self.is_deferred(restriction, *submission).await?;
+            if !restriction.is_some_and(Restriction::deletes) || is_held != is_deferred {
+                continue;
+            }
+            begun.extend(is_deferred.then_some(*version));
+            for (release, recipient) in copies {
+                let notice =
+                    notices.entry((release.id, recipient, Change { restriction, is_deferred }));
+                notice.or_insert_with(|| (release, Vec::new())).1.push(*submission);
+            }
+        }
+        let ended = Vec::from_iter(told.difference(&held).copied());
+        if !begun.is_empty() || !ended.is_empty() {
+            store.note_deferred(&begun, &ended, &self.write_notices(&notices).await?).await?;
+        }
+        *notified = changes;
+        Ok(())
+    }
+
+    async fn write_notices(&self, notices: &Notices) -> Result<Vec<NewMessage>, ServiceError> {
         let mut messages = Vec::new();
-        for ((_, recipient, change), (release, submissions)) in &notices {
+        for ((_, recipient, change), (release, submissions)) in notices {
             match self.consumer_notices(*change, *recipient, (release, submissions)).await {
                 Ok(written) => messages.extend(written),
                 Err(error) if error.is_transient() => return Err(error),
@@ -109,7 +165,7 @@ impl ReleasesService {
                 }
             }
         }
-        Ok(store.note_notified(range, &messages).await?)
+        Ok(messages)
     }
 
     async fn add_notices(
@@ -127,14 +183,19 @@ impl ReleasesService {
             return Ok(());
         };
         let before = self.clearance.status_before(submission, from).await?;
+        // An amendment may have been made and cleared between two rounds.
+        let record = self.kernel.ledger.submission(submission).await?;
+        let amended =
+            record.and_then(|it| it.last_attested).filter(|at| (from..until).contains(at));
         for (release, recipient) in copies {
+            let is_amended = amended.is_some_and(|at| at > release.index);
             // It was cleared when the release was made.
             let before = before.as_ref().filter(|_| release.index < from);
             let was = before.and_then(|said| disposition_in(said, &release));
             let change = disposition_in(&now, &release).filter(|_| release.index < until);
             let is_recall = change == Some(Disposition::Recalled);
             let before = (was, before.map(|said| said.body().status));
-            if change == was
+            if (change == was && (change.is_some() || !is_amended))
                 || (is_recall
                     && self.is_announced(submission, &release, before).await?
                     && !self.was_recalled(submission, &release, from).await?
@@ -143,6 +204,9 @@ impl ReleasesService {
                 continue;
             }
             let restriction = self.restriction_given(change, submission, &release).await?;
+            if was.is_none() && restriction.is_none() {
+                continue;
+            }
             let change = Change {
                 restriction,
                 is_deferred: self.is_deferred(restriction, submission).await?,

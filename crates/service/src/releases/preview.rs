@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use attestry_lifecycle::Status;
 use attestry_policy::words::State;
 use attestry_proof::{hash::Hash, payload::withdrawal::Purpose, release::Member};
 use attestry_store::ledger::{KeyRecord, SubmissionRecord};
@@ -161,8 +162,8 @@ impl ReleasesService {
         record: &SubmissionRecord,
         purpose: Purpose,
     ) -> Result<Exclusion, ServiceError> {
-        Ok(match record.state() {
-            _ if record.withdrawn => Exclusion::Removed,
+        let Status::Is(state) = record.facts().status() else { return Ok(Exclusion::Restricted) };
+        Ok(match state {
             State::Erased | State::Withdrawn => Exclusion::Removed,
             State::Quarantined => Exclusion::Restricted,
             _ if record.held => Exclusion::Restricted,

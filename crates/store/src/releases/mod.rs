@@ -5,6 +5,8 @@
 //! ([`super::ledger::Precondition::Releasable`]).
 
 pub mod agreements;
+#[doc(hidden)]
+pub mod deferrals;
 pub mod notices;
 #[doc(hidden)]
 pub mod overview;

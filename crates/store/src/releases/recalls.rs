@@ -30,6 +30,12 @@ pub struct ReleasedVersion {
 
 /// What the database must do for suspensions and recalls.
 pub trait Recalls: Send + Sync {
+    /// With `None`, the default, a hold that only preserves notifies no recipient.
+    #[doc(hidden)]
+    fn deferrals(&self) -> Option<&dyn super::deferrals::Deferrals> {
+        None
+    }
+
     /// The purposes for which a submission was released.
     fn released_for(&self, submission: Uuid)
     -> BoxFuture<'_, Result<Vec<ReleasedFor>, StoreError>>;

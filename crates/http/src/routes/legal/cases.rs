@@ -128,12 +128,14 @@ async fn show(
         .map(|it| ContractorInfo { key: it.key.to_string(), identity: it.identity.as_str().into() })
         .collect();
     let related_files = lines_of(&app.service.other_versions(&told.concerned).await?);
+    let paused_deadlines = app.service.paused_deadlines(&told.record).await?;
     Ok(Json(CaseShown {
         details: told.into(),
         duplicate_submissions,
         without_address,
         contractors,
         related_files,
+        paused_deadlines,
     }))
 }
 

@@ -148,6 +148,27 @@ impl LegalService {
         Ok(at.and_then(DateTime::from_timestamp_millis))
     }
 
+    /// The names of a case's deadlines for recipients, if legal holds defer every deletion that it still waits for.
+    pub(in crate::legal) async fn paused_deadlines(
+        &self,
+        case: &CaseRecord,
+    ) -> Result<Vec<String>, ServiceError> {
+        if case.state != attestry_proof::payload::case::CaseState::Propagating {
+            return Ok(Vec::new());
+        }
+        let mut requests = self.kernel.ledger.recipients().of_case(case.id, u32::MAX).await?;
+        requests.retain(|it| it.confirmed.is_none());
+        for request in &requests {
+            if !self.is_deletion_paused(request).await? {
+                return Ok(Vec::new());
+            }
+        }
+        let policies = self.kernel.policies();
+        let ground = rules_of(&policies)?.ground(&case.ground).filter(|_| !requests.is_empty());
+        let deadlines = ground.into_iter().flat_map(|it| it.deadlines());
+        Ok(deadlines.filter(|it| it.concerns_recipients()).map(|it| it.name.to_string()).collect())
+    }
+
     /// Escalates the requests that are past their deadline to the officers, who decide what follows.
     pub(super) async fn escalate_late(&self, case: &CaseRecord) -> Result<(), ServiceError> {
         let (store, now) = (self.kernel.ledger.recipients(), self.kernel.now());

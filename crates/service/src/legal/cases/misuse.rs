@@ -1,4 +1,5 @@
-//! A key that is revoked for misuse puts its holder's work in doubt. A case suspends all of it until an officer decides.
+//! A key that is revoked for misuse puts its holder's work in doubt. A case in each program suspends it until an officer
+//! decides.
 
 use attestry_proof::{
     hash::Hash,
@@ -47,21 +48,31 @@ impl LegalService {
         let rules = policies.takedown().filter(|_| said.body().reason == RevocationReason::Misuse);
         let Some(rules) = rules else { return Ok(()) };
         let ground = if rules.ground(GROUND).is_some() { GROUND } else { FALLBACK_GROUND };
-        let mut work = Vec::new();
-        let mut all = store.work_of(key, Some(&record.program), u32::MAX).await?;
-        all.sort_unstable();
-        for page in all.chunks(PAGE as usize) {
-            let records = self.kernel.ledger.people().submissions_among(page).await?;
-            work.extend(records.iter().filter(|it| !it.withdrawn).map(|it| it.id));
+        let mut holders = vec![(record.program.clone(), key)];
+        if self.identity.has_proven_address(key).await? {
+            for other in self.in_other_programs(key).await?.iter().filter_map(|it| it.keys.last()) {
+                holders.push((self.kernel.key(*other).await?.program.clone(), *other));
+            }
         }
-        let notice = format!(
-            "The key {key} was revoked for misuse at entry {at}, so all of its holder's work in this \
-             program is suspended. To recall or erase the work, uphold this case. To release all \
-             of it, reject the case and close it. To release a part, take a step with a list of what \
-             stays suspended."
-        );
         let leaf: Hash = self.kernel.entry(at).await?.leaf_hash;
-        let id = |page| derived_id(leaf, &format!("misuse {page}"));
-        self.suspend_by_cases((&record.program, ground), &notice, &work, id).await.map(drop)
+        for (program, holder) in holders {
+            let mut work = Vec::new();
+            let mut all = store.work_of(holder, Some(&program), u32::MAX).await?;
+            all.sort_unstable();
+            for page in all.chunks(PAGE as usize) {
+                let records = self.kernel.ledger.people().submissions_among(page).await?;
+                work.extend(records.iter().filter(|it| !it.withdrawn).map(|it| it.id));
+            }
+            let notice = format!(
+                "The key {key} was revoked for misuse at entry {at}, so all of its holder's work in this \
+                 program is suspended. To recall or erase the work, uphold this case. To release all \
+                 of it, reject the case and close it. To release a part, take a step with a list of what \
+                 stays suspended."
+            );
+            let of = if holder == key { String::new() } else { format!(" {holder}") };
+            let id = |page| derived_id(leaf, &format!("misuse {page}{of}"));
+            self.suspend_by_cases((&program, ground), &notice, &work, id).await?;
+        }
+        Ok(())
     }
 }

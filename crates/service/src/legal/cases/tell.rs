@@ -373,7 +373,12 @@ impl LegalService {
             false => Vec::new(),
         };
         let arrivals: Vec<i64> = counters.iter().map(|counter| counter.at).collect();
-        self.all_clocks(record, &history, &arrivals, &extensions)
+        let mut clocks = self.all_clocks(record, &history, &arrivals, &extensions)?;
+        if clocks.iter().any(|clock| clock.overdue) {
+            let paused = Box::pin(self.paused_deadlines(record)).await?;
+            clocks.iter_mut().for_each(|clock| clock.overdue &= !paused.contains(&clock.name));
+        }
+        Ok(clocks)
     }
 
     /// The clocks of a case, and one more for each counter-notice that arrived after the one that moved it.

@@ -156,6 +156,10 @@ async fn note_notified(
 }
 
 impl Recalls for SqlLedger {
+    fn deferrals(&self) -> Option<&dyn crate::releases::deferrals::Deferrals> {
+        Some(self)
+    }
+
     fn released_for(
         &self,
         submission: Uuid,

@@ -303,6 +303,8 @@ struct CasePage<'a> {
     matter: Matter,
     search: SearchPanel,
     clocks: Vec<Clock>,
+    /// The names of those that a legal hold pauses.
+    paused: Vec<String>,
     /// Whether whoever objects is written to, or the reader has to tell them.
     has_address: bool,
     /// How an objection came that an officer entered.
@@ -462,6 +464,7 @@ async fn show_matter(
         approvable: if mine.is_empty() { step::approvable(app, key, &told).await? } else { None },
         matter: Matter::of(app, f, key, (&told, &actions)).await?,
         search,
+        paused: app.service.paused_deadlines(&told.record).await?,
         clocks: told
             .clocks
             .into_iter()

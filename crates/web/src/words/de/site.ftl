@@ -516,6 +516,7 @@ office-empty = Es gibt keine Fälle. Meldungen und Löschanträge erscheinen hie
 office-case = Fall
 office-state = Status
 office-next = Nächste Frist
+clock-paused = Ruht wegen eines Legal Hold und beginnt nach dessen Ende neu.
 office-overdue = Überfällig:
 office-approvals = { $count ->
     [one] { $count } weiterer Rechtsbeauftragter hat die Löschung genehmigt.

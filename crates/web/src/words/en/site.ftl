@@ -516,6 +516,7 @@ office-empty = There are no cases. Takedown notices and erasure requests appear 
 office-case = Case
 office-state = Status
 office-next = Next deadline
+clock-paused = Paused by a legal hold. It starts again when the hold ends.
 office-overdue = Overdue:
 office-approvals = { $count ->
     [one] { $count } other legal officer has approved erasure.
