@@ -166,8 +166,8 @@ pub(super) fn tell_duplicates(duplicates: &[DuplicateInfo], output: &Output) {
     }
     if !duplicates.is_empty() {
         output.line(
-            "  Erasure keeps duplicates out of releases. Erase them in a case too, or unblock \
-             them with `attestry waive`.",
+            "  A claim's quarantine or an erasure keeps duplicates out of releases. Erase them in a case too, or \
+             unblock them with `attestry waive`.",
         );
     }
 }

@@ -371,3 +371,39 @@ async fn stored_bans_of_format_version_1_spare_common_files_and_can_be_lifted() 
     assert!(office.blocking(&earlier).await.is_empty());
     fsck(it.office.scene.server).await;
 }
+
+#[tokio::test]
+async fn claimed_and_erased_text_is_recognized_inside_longer_files_and_small_archives() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, .. } = &it;
+    let secret = text(&[0..150, 150..300], u32::MAX);
+    let wrapped = |at: u32| text(&[at..at + 300, 0..300, at + 300..at + 600], u32::MAX);
+    let claimed = it.accepted(ann, ("repo/secret.txt", &secret)).await;
+    let case = office.scene.decided_against(&[claimed.id.to_string()]).await;
+    for at in [10_000, 20_000, 30_000, 40_000] {
+        let copy = it.accepted(ann, ("repo/long.txt", &wrapped(at))).await;
+        assert_eq!(office.blocking(&copy).await, ["disputed-content"], "{at}");
+    }
+    it.server()
+        .step(&office.scene.first, case, &Step::new("remediating", "erasure-approved"))
+        .await;
+    office.scene.reaches(case, "closed").await;
+
+    let mut archive = zip::ZipWriter::new(std::io::Cursor::new(Vec::new()));
+    archive.start_file("s.txt", zip::write::SimpleFileOptions::default()).unwrap();
+    std::io::Write::write_all(&mut archive, &secret).unwrap();
+    let archive = archive.finish().unwrap().into_inner();
+    assert!(secret.len() > 1_024 && archive.len() < 1_024, "{} {}", secret.len(), archive.len());
+    for file in [("repo/long.txt", &wrapped(50_000)[..]), ("repo/small.zip", &archive)] {
+        assert_eq!(
+            office.blocking(&it.accepted(ann, file).await).await,
+            ["erased-content"],
+            "{}",
+            file.0
+        );
+    }
+    // A text that shares only a third with it is no copy.
+    let sibling =
+        it.accepted(ann, ("repo/other.txt", &text(&[0..100, 60_000..60_200], u32::MAX))).await;
+    assert!(office.is_cleared(&sibling).await);
+}

@@ -407,8 +407,8 @@ fn exposure(document: &mut Document, found: &Findings) {
     document.section("Other exposure");
     if has_left {
         document.paragraph(&format!(
-            "Before the erasure, the log recorded {} of these files by the program's staff, and {} in an \
-             audit pack. The service cannot erase such copies.",
+            "Before the erasure, the log recorded {} of these files by the program's staff, and {} of \
+             their submissions in an audit pack, which may have included the files. The service cannot erase such copies.",
             counted(found.downloads, "download"),
             counted(found.exports, "export"),
         ));

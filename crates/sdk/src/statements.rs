@@ -144,7 +144,10 @@ pub async fn next_step(
     let StepDecision { to, reason, statement, lines, evidence, ground } = next;
     let shown = client.case(case).await?.case;
     if state_of(&shown)? == to {
-        return Err(Failure::usage(format!("the case already has the status {}", to.as_str())));
+        return Err(Failure::usage(format!(
+            "the case already has the status {}, so nothing was changed; to correct its list, give it with the next step",
+            to.as_str()
+        )));
     }
     Ok(CaseStep {
         case: SubmissionId(case),

@@ -33,7 +33,7 @@ const STEPS: usize = 60;
 #[tokio::test]
 async fn random_histories_keep_every_promise() {
     let (calls, mut seen) = (record_calls(), BTreeSet::new());
-    for seed in [1018, 1423] {
+    for seed in [1018, 1423, 103, 115] {
         seen.extend(run(seed, STEPS, FormatVersion::LATEST).await);
     }
     // Otherwise a change to the generator could make the test pass without trying anything.

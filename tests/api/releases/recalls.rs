@@ -206,7 +206,8 @@ async fn withdrawing_the_purpose_recalls_and_a_hold_defers_that_too() {
     let taken = Taken::new().await;
     let ([free, held], mut hook) = (&taken.works, taken.listening().await);
     let only = |purpose| Scope::Purposes(vec![purpose]);
-    taken.officers.withdraw_for(free.id, only(Purpose::Training)).await;
+    // Training stays, since withdrawing the last purpose would open a case.
+    taken.officers.withdraw_for(free.id, only(Purpose::Redistribution)).await;
     taken.becomes(free, None).await;
     taken.officers.withdraw_for(free.id, only(Purpose::Evaluation)).await;
     taken.becomes(free, Some(Recalled)).await;

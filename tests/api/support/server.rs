@@ -301,6 +301,15 @@ pub async fn fsck(server: Server) {
     assert!(found.is_empty(), "fsck finds:\n{}", found.join("\n"));
 }
 
+/// What a check notes besides faults, a line each.
+pub async fn fsck_notes(server: Server) -> String {
+    let directory = stopped(server).await;
+    let storage = Storage::new(directory.path().join("data"), None);
+    let backends = engine::database(&storage).await.into();
+    let report = check(&storage, &backends, true, &|_| {}).await.unwrap();
+    report.findings.notes().iter().map(|note| format!("{note}\n")).collect()
+}
+
 /// Requires that nothing is wrong in a copy of a running service's directory.
 pub async fn fsck_of_a_copy(copy: &Path) {
     let storage = Storage::new(copy.join("data"), None);

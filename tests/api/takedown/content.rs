@@ -198,8 +198,9 @@ async fn a_case_names_the_other_versions_of_a_file_until_they_are_erased() {
     }
     let line = |text: &str| format!("{id} {}", Hash::of(text.as_bytes()));
     let cookie = crate::api::sessions::sign_in(server, &scene.first).await.cookie();
-    for (erased, left) in [("second", vec!["first"]), ("first", vec![])] {
-        let case = scene.objected_to(&[line(erased)]).await;
+    let without_first = vec![format!("-{}", line("first")), line("second")];
+    for (list, left) in [(without_first, vec!["first"]), (vec![line("first")], vec![])] {
+        let case = scene.objected_to(&list).await;
         scene.reaches(case, "closed").await;
         let page =
             server.get(format!("/cases/{case}")).header("cookie", &cookie).send().await.status(200);

@@ -189,11 +189,13 @@ async fn a_list_names_no_more_files_of_one_submission_than_an_order_can() {
     let case = scene.withdrawn(&work).await;
     let line = |number: u32| format!("{} {}", work.id, Hash::of(&number.to_be_bytes()));
     let lines: Vec<String> = (0..501).map(line).collect();
-    server.case_list(first, case, &lines[..500]).await;
-    let mut lines = lines;
-    lines.sort_unstable();
-    let text: String = lines.iter().map(|line| format!("{line}\n")).collect();
-    let call = server.put(format!("/api/v1/cases/{case}/list"));
-    let sent = call.header("content-type", "text/plain").body(text).by(first).send().await;
-    assert_eq!(sent.status.as_u16(), 422);
+    // A list that is short enough gets as far as the check of its files.
+    for (count, cause) in [(500, "has no file with this hash"), (501, "per line")] {
+        let mut lines = lines[..count].to_vec();
+        lines.sort_unstable();
+        let text: String = lines.iter().map(|line| format!("{line}\n")).collect();
+        let call = server.put(format!("/api/v1/cases/{case}/list"));
+        let sent = call.header("content-type", "text/plain").body(text).by(first).send().await;
+        assert!(sent.status(422).json()["detail"].as_str().unwrap().contains(cause));
+    }
 }

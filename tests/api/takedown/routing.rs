@@ -140,9 +140,10 @@ async fn a_notice_that_names_nothing_goes_to_the_only_program_in_use() {
     let case = noticed(&scene, &[]).await;
     assert!(opens_case(server, first, case).await);
     assert!(!page(server, &server.admin, "/dashboard").await.contains(BANNER));
-    // With a second program in use, it could be about that one's work.
+    // With a second program in use, a new notice could be about that one's work.
     other_work(server).await;
-    assert!(!opens_case(server, first, case).await);
+    assert!(opens_case(server, first, case).await);
+    assert!(!opens_case(server, first, noticed(&scene, &[]).await).await);
     assert!(page(server, &server.admin, "/dashboard").await.contains(BANNER));
 }
 

@@ -237,6 +237,16 @@ async fn the_accused_takes_no_step_and_releases_no_hold_on_themselves() {
         assert!(refused.to_string().contains("party"), "{refused}");
     }
     server.step(&other, case, &triage).await;
+    for (officer, may_read) in [(&other, true), (&accused, false)] {
+        assert_eq!(server.case(officer, case).await.to_string().contains("Zephyrine"), may_read);
+        let page = super::routing::page(server, officer, &format!("/cases/{case}")).await;
+        assert_eq!(page.contains("Zephyrine"), may_read);
+        let custody = server.get(format!("/api/v1/submissions/{case}/custody?purpose=case"));
+        assert_eq!(custody.by(officer).send().await.status.is_success(), may_read);
+        let pack = json!({ "of": { "case": case }, "reader": "legal" });
+        let export = server.post("/api/v1/packs?purpose=case").json(&pack).by(officer).send().await;
+        assert_eq!(export.status.is_success(), may_read);
+    }
 
     for scope in [HoldScope::Contractor(KeyId(scene.owner.thumbprint())), hold_on(&[work.id])] {
         let id = matter_id();
@@ -363,4 +373,54 @@ async fn a_hold_pauses_the_recipients_deadline() {
     assert_eq!(server.case(officer, case).await["paused_deadlines"], json!(["tell-recipients"]));
     let page = super::routing::page(server, officer, &format!("/cases/{case}")).await;
     assert!(page.contains("Paused by a legal hold"));
+}
+
+#[tokio::test]
+async fn a_renamed_version_goes_with_a_file_and_its_contractor_cannot_lift_the_ban() {
+    let (scene, id) = (Scene::new().await, new_id());
+    let server = &scene.server;
+    let [first, second] =
+        [u32::MAX, 17].map(|nth| crate::api::duplicates::text(&[0..500, 1_000..1_500], nth));
+    for file in [("draft.txt", &first[..]), ("final.txt", &second)] {
+        version(&scene, id, [&[("a.txt", b"Please write it.")], &[file]]).await;
+    }
+    let (case, officer) = (noticed(&scene, &[id]).await, &scene.first);
+    let list = server.case_list(officer, case, &[line(id, &second)]).await;
+    assert_eq!(list.0, 2);
+    for step in [
+        Step::new("triaged", "content-identified").concerns(list),
+        Step::new("quarantined", "content-locked"),
+        Step::new("reviewing", "review-begun"),
+        Step::new("upheld", "erasure-due").because("It is about them."),
+    ] {
+        server.step(officer, case, &step).await;
+    }
+    scene.approved(case).await;
+    server.step(officer, case, &Step::new("remediating", "erasure-approved")).await;
+    scene.reaches(case, "closed").await;
+    let text = certificate(&scene, case).await;
+    assert!(text.contains("Erased 2 files") && !text.contains("outside this case"), "{text}");
+
+    let accused = server.person_in("operations", &["legal"], "owner@example.org").await;
+    let body = json!({ "sha256": Hash::of(&first).to_hex(), "reason": "It is mine." });
+    for (by, status) in [(&accused, 403), (officer, 201)] {
+        server.post("/api/v1/lifted-bans").json(&body).by(by).send().await.status(status);
+    }
+}
+
+#[tokio::test]
+async fn an_erasure_that_destroyed_nothing_is_not_certified_and_fsck_names_it() {
+    let scene = Scene::new().await;
+    let (server, work) = (&scene.server, Work::attested(&scene.server, &scene.owner).await);
+    // An upload that never completes is the one way left to list a file that is not stored.
+    let file = Hash::of(b"The claimant's original.");
+    server.service.vault().begin_upload(work.id, file, 2_000).await.unwrap();
+    let case = scene.objected_to(&[format!("{} {file}", work.id)]).await;
+    scene.reaches(case, "closed").await;
+    let text = certificate(&scene, case).await;
+    for words in ["NOT ALL ERASED", "Nothing under this case", "0 of 1 file listed", "Never held"] {
+        assert!(text.contains(words), "{words} is not in {text}");
+    }
+    let notes = crate::api::support::fsck_notes(scene.server).await;
+    assert!(notes.contains(&case.to_string()) && notes.contains("destroyed 0 of the 1"), "{notes}");
 }

@@ -198,7 +198,7 @@ impl AuditService {
 
     /// Refuses everybody but the officers of a case or hold, as if there were none.
     async fn require_officer_of(&self, caller: &KeyRecord, id: Uuid) -> Result<(), ServiceError> {
-        let found = match self.legal.case_for(caller, id).await {
+        let found = match self.legal.case_for_outsider(caller, id).await {
             Err(ServiceError::NotFound { .. }) => {
                 self.legal.hold_of_officer(caller, id).await.map(drop)
             }

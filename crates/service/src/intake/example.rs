@@ -26,7 +26,7 @@ const EDITED_SHARED_MAX: usize = 75;
 const GIVEN_MIN: usize = 4;
 
 /// How far apart the marks of a banned pair may be in an edited copy.
-const PAIR_REACH: usize = 4;
+const PAIR_REACH: usize = 6;
 /// Fewest banned pairs of a copy.
 const PAIRS_MIN: usize = 8;
 /// With this share of a ban's pairs, in percent, a file contains the erased text whatever else it has.
@@ -80,6 +80,11 @@ impl Coverage {
 
 const fn is_enough(shared: usize, compared: usize) -> bool {
     shared >= SHARED_MIN && shared * 100 >= compared * SHARED_PERCENT_MIN
+}
+
+/// Whether a file with these of the `banned` pairs contains the erased text.
+pub(super) const fn is_contained(pairs: &[Pair], banned: usize) -> bool {
+    pairs.len() >= PAIRS_MIN && pairs.len() * 100 >= banned * PAIRS_PERCENT_CONTAINED
 }
 
 /// What an example and a file have in common.
@@ -194,9 +199,8 @@ impl Example {
         let shared: HashSet<u64> = pairs.iter().flat_map(|pair| [pair.0, pair.1]).collect();
         let is_shared = |hash| shared.contains(&hash) || self.is_boilerplate(hash);
         let coverage = Coverage::of(&self.sketch, PAIRED_PASSAGE_MARKS, is_shared);
-        pairs.len() >= PAIRS_MIN
-            && (pairs.len() * 100 >= banned * PAIRS_PERCENT_CONTAINED
-                || coverage.has_own_at_most(PAIRED_OWN_MAX))
+        is_contained(pairs, banned)
+            || pairs.len() >= PAIRS_MIN && coverage.has_own_at_most(PAIRED_OWN_MAX)
     }
 
     fn is_boilerplate(&self, hash: u64) -> bool {

@@ -161,7 +161,7 @@ impl IntakeService {
     }
 
     /// Returns once the index has every entry that any process had logged when it was called.
-    pub(super) async fn catch_up(&self) -> Result<(), ServiceError> {
+    pub(crate) async fn catch_up(&self) -> Result<(), ServiceError> {
         let size = self.kernel.ledger.head().await?.map_or(0, |head| head.size.0);
         while self.index.next.load(Ordering::SeqCst) < size && Box::pin(self.follow_log()).await? {}
         Ok(())

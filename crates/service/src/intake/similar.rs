@@ -13,10 +13,13 @@ use uuid::Uuid;
 use super::{
     IntakeService,
     banned::REFUSED_FILES,
-    example::{Example, HOLDERS_SAMPLED, Pair},
+    example::{Example, HOLDERS_SAMPLED, Pair, is_contained},
     sketch::Sketch,
 };
 use crate::ServiceError;
+
+/// A longer file that contains an erased text samples only that text's smallest marks, so a ban keeps their pairs apart.
+const FIRST_PAIRS: usize = 16;
 
 /// A file in the index.
 pub(crate) struct Candidate {
@@ -44,7 +47,9 @@ impl IntakeService {
     ) -> Result<Vec<Candidate>, ServiceError> {
         let hashes: Vec<u64> = example.distinctive().collect();
         let mut found = self.having_marks(&hashes, HOLDERS_SAMPLED).await?;
-        example.discount_common(found.iter().map(|it| (it.submission, &it.sketch)));
+        let blocked = self.blocked_among(&found).await?;
+        let witnesses = found.iter().filter(|it| !blocked.contains(&it.submission));
+        example.discount_common(witnesses.map(|it| (it.submission, &it.sketch)));
         let mut holders: HashMap<u64, u32> = HashMap::new();
         for hash in found.iter().flat_map(|it| it.sketch.indexed()) {
             *holders.entry(hash).or_default() += 1;
@@ -55,6 +60,18 @@ impl IntakeService {
         found.sort_unstable_by_key(|it| (it.submission, it.file));
         found.dedup_by_key(|it| (it.submission, it.file));
         Ok(found)
+    }
+
+    /// The submissions that are flagged for copying claimed or erased text. However many quote it, it is no boilerplate.
+    async fn blocked_among(&self, found: &[Candidate]) -> Result<Vec<Uuid>, ServiceError> {
+        let mut holders = Vec::from_iter(found.iter().map(|it| it.submission));
+        holders.sort_unstable();
+        holders.dedup();
+        // It takes two submissions to make boilerplate.
+        match self.kernel.ledger.legal().scope().filter(|_| holders.len() > 1) {
+            Some(store) => Ok(store.blocked_among(&holders).await?),
+            None => Ok(Vec::new()),
+        }
     }
 
     async fn having_marks(
@@ -104,7 +121,13 @@ impl IntakeService {
         let digests: Vec<Hash> = files.iter().map(|(file, _)| *file).collect();
         let mut bans = Vec::new();
         for (fingerprint, (_, text)) in self.file_fingerprints(&digests).await?.iter().zip(files) {
-            let marks = text.pairs_to_ban().iter().map(|pair| pair_mark(&key, *pair)).collect();
+            let mut marks: Vec<i64> =
+                text.pairs_to_ban().iter().map(|pair| pair_mark(&key, *pair)).collect();
+            // The two parts are told apart by their lengths.
+            if marks.len() > 2 * FIRST_PAIRS {
+                let first = marks.drain(..FIRST_PAIRS).collect();
+                bans.push(TextBan { fingerprint: *fingerprint, submission, marks: first });
+            }
             bans.push(TextBan { fingerprint: *fingerprint, submission, marks });
         }
         Ok(store.ban_texts(&bans).await?)
@@ -126,8 +149,20 @@ impl IntakeService {
         {
             found.entry((fingerprint, submission, total)).or_default().extend(pairs.get(&mark));
         }
-        found.retain(|(.., total), pairs| file.is_banned_by(pairs, *total));
-        Ok(found.into_keys().map(|(ban, submission, _)| (ban, submission)).collect())
+        let (mut bans, mut whole) = (Vec::new(), BTreeMap::<_, (Vec<Pair>, usize)>::new());
+        for ((ban, submission, total), pairs) in found {
+            bans.extend(
+                (total == FIRST_PAIRS && is_contained(&pairs, total)).then_some((ban, submission)),
+            );
+            let (all, banned) = whole.entry((ban, submission)).or_default();
+            all.extend(pairs);
+            *banned += total;
+        }
+        whole.retain(|_, (pairs, banned)| file.is_banned_by(pairs, *banned));
+        bans.extend(whole.into_keys());
+        bans.sort_unstable();
+        bans.dedup();
+        Ok(bans)
     }
 
     /// Bans are made from the index's marks and outlive any index, so both use the key that every backup has.

@@ -7,11 +7,13 @@ use attestry_store::{ledger::ManifestRecord, legal::ConcernedSubmission};
 use attestry_task::paths::{is_extracted, is_extracted_from};
 use uuid::Uuid;
 
-use super::{IntakeService, texts::unless_damaged};
+use super::{IntakeService, example::Example, texts::unless_damaged};
 use crate::ServiceError;
 
 /// Most submissions of a case that are compared.
 const SUBMISSIONS_MAX: usize = 100;
+/// Most listed files of one submission whose text is compared with the others.
+const COMPARED_MAX: usize = 64;
 const FILES_AT_ONCE: usize = 8192;
 
 /// A file in some version of a submission.
@@ -63,8 +65,9 @@ impl IntakeService {
         }
         let listed = self.listings(submission).await?;
         let place = |it: &Listing| (it.is_request, it.path.clone());
+        let files_and_copies = self.with_edited_copies(submission, files, &listed).await?;
         let mut due: Vec<_> =
-            listed.iter().filter(|it| files.contains(&it.sha256)).map(place).collect();
+            listed.iter().filter(|it| files_and_copies.contains(&it.sha256)).map(place).collect();
         let (mut seen, mut family) = (BTreeSet::new(), BTreeSet::new());
         while let Some(next) = due.pop() {
             if seen.insert(next.clone()) {
@@ -82,6 +85,30 @@ impl IntakeService {
         }
         stored.sort_unstable();
         Ok(stored)
+    }
+
+    /// Adds the listed files whose text duplicates one of these, as that of a renamed or converted version does.
+    async fn with_edited_copies(
+        &self,
+        submission: Uuid,
+        files: &BTreeSet<Hash>,
+        listed: &BTreeSet<Listing>,
+    ) -> Result<BTreeSet<Hash>, ServiceError> {
+        let mut found = files.clone();
+        let named = self.sketches_in(submission, &Vec::from_iter(files.iter().copied())).await?;
+        let named =
+            Vec::from_iter(named.into_iter().take(COMPARED_MAX).map(|(_, it)| Example::new(it)));
+        if named.is_empty() {
+            return Ok(found);
+        }
+        let others = BTreeSet::from_iter(listed.iter().map(|it| it.sha256));
+        for (file, sketch) in self
+            .sketches_in(submission, &Vec::from_iter(others.into_iter().take(FILES_AT_ONCE)))
+            .await?
+        {
+            found.extend(named.iter().any(|it| it.is_duplicate(&sketch)).then_some(file));
+        }
+        Ok(found)
     }
 
     /// Those of these files that a submission neither stores nor lists in any version. Nothing is known of an erased one.

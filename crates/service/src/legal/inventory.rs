@@ -145,7 +145,7 @@ impl LegalService {
         match item.kind {
             ItemKind::Draft => Ok(self.kernel.handles_cases_of(officer, &item.program)
                 || self.kernel.handles_all_programs(officer)),
-            ItemKind::Attachments => match self.case_for(officer, item.id).await {
+            ItemKind::Attachments => match self.case_for_outsider(officer, item.id).await {
                 Ok(_) => Ok(true),
                 Err(ServiceError::NotFound { .. }) => Ok(false),
                 Err(error) => Err(error),

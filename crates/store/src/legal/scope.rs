@@ -29,6 +29,9 @@ pub trait Scope: Send + Sync {
     /// The submissions that are flagged for having a copy of claimed content.
     fn disputed(&self) -> Answer<'_, Vec<Uuid>>;
 
+    /// Those of these submissions that are flagged for having a copy of claimed or erased content.
+    fn blocked_among<'a>(&'a self, submissions: &'a [Uuid]) -> Answer<'a, Vec<Uuid>>;
+
     /// The releases that have a submission, each with the commitments of its two file lists there.
     fn released_lists(&self, submission: Uuid) -> Answer<'_, Vec<(Uuid, [Hash; 2])>>;
 

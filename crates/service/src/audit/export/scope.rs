@@ -113,7 +113,7 @@ impl AuditService {
     }
 
     async fn choose_case(&self, officer: &KeyRecord, id: Uuid) -> Result<Chosen, ServiceError> {
-        let case = self.legal.case_for(officer, id).await?;
+        let case = self.legal.case_for_outsider(officer, id).await?;
         let concerned = self.kernel.ledger.legal().concerned(id, None, FETCH).await?;
         let policies = self.kernel.policies();
         let ground = policies.takedown().and_then(|rules| rules.ground(&case.ground));

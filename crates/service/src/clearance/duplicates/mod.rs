@@ -33,6 +33,12 @@ const DISTINCTIVE_BYTES_MIN: u64 = 1_024;
 const HOLDERS_PER_FILE: u32 = 8;
 const COMPARED_MAX: usize = 64;
 
+/// Even a small archive can hold a file of a distinctive size.
+fn is_archive(path: &str) -> bool {
+    let extension = attestry_task::paths::extension(path);
+    ["zip", "gz", "tgz", "bz2", "xz", "zst", "7z"].iter().any(|it| extension == *it)
+}
+
 /// The files that a submission consists of now.
 #[derive(Default)]
 pub(crate) struct Contents {
@@ -292,10 +298,11 @@ impl ClearanceService {
             };
             for file in list.files() {
                 contents.paths.insert(file.sha256, file.path.clone());
+                let least = if is_archive(&file.path) { DISTINCTIVE_BYTES_MIN } else { 0 };
                 if list.role() == Role::Request {
-                    contents.request.insert(file.sha256, file.size);
+                    contents.request.insert(file.sha256, file.size.max(least));
                 } else if file.size > 0 && !is_common(&file.path) {
-                    contents.work.insert(file.sha256, file.size);
+                    contents.work.insert(file.sha256, file.size.max(least));
                 }
             }
         }

@@ -135,7 +135,7 @@ impl LegalService {
         case: Uuid,
         sha256: Hash,
     ) -> Result<AttachedFile, ServiceError> {
-        let record = self.case_for(caller, case).await?;
+        let record = self.case_for_outsider(caller, case).await?;
         let said = self.kernel.ledger.parties().answers(record.id).await?;
         for said in said.iter().filter(|it| it.says == AnswerSays::FileSent) {
             let written = self.small(record.id, said.sha256).await?.unwrap_or_default();

@@ -18,6 +18,12 @@ impl LegalService {
         excluded: &[FileOf],
     ) -> Result<Vec<FileOf>, ServiceError> {
         let mut added = Vec::new();
+        let partial = concerned.iter().filter(|it| it.files.is_some()).map(|it| it.submission);
+        let partial: std::collections::HashSet<Uuid> = partial.collect();
+        if !partial.is_empty() {
+            self.intake.catch_up().await?;
+            self.intake.index_unless_slow(partial).await?;
+        }
         let before = self.concerned_by(case).await?.into_iter();
         let before: BTreeMap<Uuid, Vec<Hash>> =
             before.filter_map(|it| Some((it.submission, it.files?))).collect();

@@ -107,6 +107,7 @@ impl LegalService {
         }
         found.related_files =
             BTreeSet::from_iter(self.intake.other_versions(&targets).await?).len();
+        copies.retain(|copy| targets.iter().all(|it| it.submission != *copy));
         for copy in copies {
             if let Some(copy) = self.kernel.ledger.submission(copy).await?.filter(|it| !it.ordered)
             {

@@ -169,7 +169,7 @@ impl LegalService {
         caller: &KeyRecord,
         case: Uuid,
     ) -> Result<Option<String>, ServiceError> {
-        let record = self.case_for(caller, case).await?;
+        let record = self.case_for_outsider(caller, case).await?;
         let entered = self.opening(&record).await?.and_then(|said| said.entered);
         let Some(entered) = entered else { return Ok(None) };
         let officer = self.identity.latest_key(entered.by.0).await?;

@@ -192,6 +192,30 @@ impl LegalService {
         self.require_files(office, concerned).await
     }
 
+    /// As [`Self::case_for`], for what would tell a contractor who objects to their work, or let them undo the outcome.
+    pub(crate) async fn case_for_outsider(
+        &self,
+        caller: &KeyRecord,
+        case: Uuid,
+    ) -> Result<CaseRecord, ServiceError> {
+        let record = self.case_for(caller, case).await?;
+        match self.is_about(caller, &record, &self.concerned_by(case).await?).await? {
+            true => Err(crate::kernel::case_access::no_case(case)),
+            false => Ok(record),
+        }
+    }
+
+    /// Whether a case is known to be about work of a key's holder.
+    pub(super) async fn is_about(
+        &self,
+        key: &KeyRecord,
+        record: &CaseRecord,
+        concerned: &[ConcernedSubmission],
+    ) -> Result<bool, ServiceError> {
+        let listed = Vec::from_iter(concerned.iter().map(|it| it.submission));
+        Ok(self.owns_any(key, &listed).await? || self.is_accused(key, record).await?)
+    }
+
     /// The case, if the caller handles cases of its program, or it is a notice that is referred to theirs.
     pub(crate) async fn case_for(
         &self,

@@ -39,7 +39,7 @@ impl LegalService {
         })
     }
 
-    /// Refuses a file that its submission neither stores nor has listed. Erasing it would destroy nothing.
+    /// Refuses a file that its submission neither stores, is receiving nor has listed. Erasing it would destroy nothing.
     pub(super) async fn require_files(
         &self,
         office: &str,
@@ -47,7 +47,10 @@ impl LegalService {
     ) -> Result<(), ServiceError> {
         for ConcernedSubmission { submission, files } in concerned {
             let Some(files) = files else { continue };
-            if let Some(unknown) = self.intake.never_held(*submission, files).await?.first() {
+            for unknown in &self.intake.never_held(*submission, files).await? {
+                if self.kernel.vault.upload_state(*submission, *unknown).await?.is_some() {
+                    continue;
+                }
                 let advice = self.advice_on(office, *submission, *unknown).await?;
                 let reason =
                     format!("the submission {submission} has no file with this hash; {advice}");

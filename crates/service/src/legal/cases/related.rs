@@ -109,6 +109,17 @@ impl LegalService {
             Some(case) => self.case_for(caller, case).await?.id,
             None => self.identity.program(&caller.program).await?.id,
         };
+        let holders = self.intake.holders(record, &[sha256], u32::MAX).await?;
+        let mut interested = Vec::from_iter(holders.into_iter().map(|(holder, _)| holder));
+        interested.extend(self.concerned_by(record).await?.iter().map(|it| it.submission));
+        if self.owns_any(caller, &interested).await? {
+            return Err(ServiceError::Forbidden(Box::new(crate::kernel::authorize::Refusal {
+                action: Action::HandleCases,
+                bundle: self.kernel.policies().digest(),
+                rules: vec!["lift-by-another-person".to_owned()],
+                says: "you submitted this file or the work that its case is about, so another officer must lift the ban".into(),
+            })));
+        }
         let note = format!("Ban lifted {sha256}: {}", reason.trim());
         let note = Line::new(&note).map_err(|_| malformed("use at most 120 characters".into()))?;
         let stated = Stated { purpose: Some(AccessPurpose::Case), note: Some(note), session };

@@ -185,7 +185,8 @@ impl LegalService {
         }
         let notice = self.notice_now(&record).await?;
         let policies = self.kernel.policies();
-        Ok(CaseTold {
+        let is_party = self.is_about(caller, &record, &concerned).await?;
+        let told = CaseTold {
             extensions: self.extensions_told(&record, rules_of(&policies)?).await?,
             alike: self.alike(&record, &concerned, notice.as_ref()).await?,
             uses: self.uses_in_case(caller, case, LeafIndex(u64::MAX)).await?,
@@ -206,7 +207,13 @@ impl LegalService {
                 self.kernel.ledger.recipients().count_in(case).await?,
             ),
             record,
-        })
+        };
+        if !is_party {
+            return Ok(told);
+        }
+        // Whatever their roles, a contractor does not learn who objects.
+        let (answers, counter_notices, alike) = Default::default();
+        Ok(CaseTold { notice: None, entered: None, answers, counter_notices, alike, ..told })
     }
 
     /// Cases that the caller handles, newest first: a page of those opened before `before`.

@@ -11,6 +11,7 @@ use crate::{
     ledger::StoreError,
     legal::scope::{Claim, Scope},
     sql::{
+        append::{placeholders, row_groups},
         ledger::SqlLedger,
         read::{corrupt, index_of},
     },
@@ -65,6 +66,24 @@ impl Scope for SqlLedger {
         async move {
             let rows: Vec<Vec<u8>> = db::query_scalar(SQL).fetch_all(&self.readers).await?;
             rows.iter().map(|id| submission_of(id)).collect()
+        }
+        .boxed()
+    }
+
+    fn blocked_among<'a>(&'a self, submissions: &'a [Uuid]) -> Answer<'a, Vec<Uuid>> {
+        async move {
+            let mut blocked = Vec::new();
+            for group in row_groups(submissions) {
+                let sql = format!(
+                    "SELECT DISTINCT submission FROM flagged_files WHERE flag <> 'duplicate' AND submission IN {}",
+                    placeholders(group.len(), 1)
+                );
+                let query = db::query_scalar(sqlx::AssertSqlSafe(sql));
+                let query = group.iter().fold(query, |query, id| query.bind(id.as_bytes().as_slice()));
+                let rows: Vec<Vec<u8>> = query.fetch_all(&self.readers).await?;
+                blocked.extend(rows);
+            }
+            blocked.iter().map(|id| submission_of(id)).collect()
         }
         .boxed()
     }
