@@ -58,6 +58,17 @@ impl SqlLedgerAudit {
         Ok(query.fetch_all(&self.pool).await?)
     }
 
+    /// Whether the schema has a table that a migration added. SQLite is audited through an upgraded
+    /// copy, but PostgreSQL is read in place and may still have the schema of an earlier release.
+    async fn has_table(&self, name: &str) -> Result<bool, StoreError> {
+        if self.pool.sqlite().is_some() {
+            return Ok(true);
+        }
+        let query = db::query_scalar("SELECT to_regclass(?) IS NOT NULL").bind(name);
+        let found: Vec<bool> = query.fetch_all(&self.pool).await?;
+        Ok(found.contains(&true))
+    }
+
     /// The single column of a statement that only takes a limit.
     fn column(&self, sql: &'static str, limit: u32) -> Rows<'_, Vec<u8>> {
         async move {

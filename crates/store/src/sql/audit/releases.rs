@@ -109,8 +109,14 @@ impl ReleasesAudit for SqlLedgerAudit {
              WHERE state = 'propagating' AND NOT EXISTS (SELECT 1 FROM case_recipients AS row
                  WHERE row.case_id = cases.id AND row.release = taken.release AND row.recipient = taken.recipient)
              LIMIT ?";
-        let query = db::query_as(SQL).bind(limit);
-        async move { Ok(query.fetch_all(&self.pool).await?) }.boxed()
+        const NONE_SPARED: &str = "WITH spared_releases AS
+             (SELECT case_id, release, release AS submission FROM case_recipients WHERE false) ";
+        async move {
+            let prefix = if self.has_table("spared_releases").await? { "" } else { NONE_SPARED };
+            let query = db::query_as(sqlx::AssertSqlSafe(format!("{prefix}{SQL}"))).bind(limit);
+            Ok(query.fetch_all(&self.pool).await?)
+        }
+        .boxed()
     }
 
     fn consumers(&self, after: i64, limit: u32) -> Rows<'_, RawConsumer> {
