@@ -246,8 +246,11 @@ pub fn run() -> ExitCode {
         Err(error) => return unusable(&error),
     };
     let output = Output::new(json);
-    // A full disk under a server's log must not keep it from starting.
-    let is_server = matches!(command, Command::Serve(_) | Command::Witness(_));
+    // A full disk under a server's log must not keep it from starting, and a worker's parent checks its answers.
+    let is_server = matches!(
+        command,
+        Command::Serve(_) | Command::Witness(_) | Command::Worker(_) | Command::DrawPage(_)
+    );
     if !is_server && let Err(failure) = writable::require_writable_output() {
         return output.fail(&failure);
     }

@@ -2,8 +2,8 @@
 
 use attestry_client::failure::Failure;
 
-/// Fails if standard output is a file or device that takes no more bytes. Pipes and sockets cannot be tested without
-/// sending something, so their errors show only when the command prints.
+/// Fails if standard output is a file or device that takes no more bytes, or a pipe without a reader. Other errors
+/// show only when the command prints.
 pub(super) fn require_writable_output() -> Result<(), Failure> {
     probe().map_err(|error| {
         Failure::usage(format!("standard output could not be written: {error}; nothing was done"))
@@ -34,8 +34,31 @@ fn probe() -> std::io::Result<()> {
         }
     } else if kind == FileType::CharacterDevice && major(status.st_rdev) == MEMORY_DEVICES {
         write(&stdout, &[])?;
+    } else if kind == FileType::Fifo && has_no_reader() == Some(true) {
+        return Err(Errno::PIPE.into());
     }
     Ok(())
+}
+
+/// Whether the pipe on standard output is closed at its other end, if that can be determined.
+#[cfg(target_os = "linux")]
+fn has_no_reader() -> Option<bool> {
+    use std::os::fd::AsFd as _;
+
+    use tokio::{io::Interest, net::unix::pipe::Sender};
+
+    /// Only a full pipe, which has a reader, is not ready at once.
+    const PATIENCE: std::time::Duration = std::time::Duration::from_millis(20);
+
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().ok()?;
+    runtime.block_on(async {
+        // The checked constructor would make standard output non-blocking.
+        let copy = std::io::stdout().as_fd().try_clone_to_owned().ok()?;
+        let pipe = Sender::from_owned_fd_unchecked(copy).ok()?;
+        let state =
+            tokio::time::timeout(PATIENCE, pipe.ready(Interest::WRITABLE)).await.ok()?.ok()?;
+        Some(state.is_write_closed())
+    })
 }
 
 #[cfg(not(target_os = "linux"))]

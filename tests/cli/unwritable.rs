@@ -32,6 +32,24 @@ fn lost_connection() -> OwnedFd {
     UnixDatagram::unbound().unwrap().into()
 }
 
+/// A pipe whose reader is gone, as after a mistyped command.
+fn closed_pipe() -> OwnedFd {
+    let mut reader = std::process::Command::new("true").stdin(Stdio::piped()).spawn().unwrap();
+    let pipe = OwnedFd::from(reader.stdin.take().unwrap());
+    reader.wait().unwrap();
+    pipe
+}
+
+#[test]
+fn a_reader_that_stops_early_is_no_failure() {
+    let mut head = std::process::Command::new("head");
+    let mut head = head.arg("-n1").stdin(Stdio::piped()).stdout(Stdio::null()).spawn().unwrap();
+    let pipe = head.stdin.take().unwrap();
+    let output = program(&["completions", "bash"]).stdout(pipe).output().unwrap();
+    head.wait().unwrap();
+    assert_eq!(output.status.code(), Some(DONE), "{output:?}");
+}
+
 fn cannot_print(arguments: &[&str]) {
     fails_into(full_disk(), arguments);
     fails_into(lost_connection(), arguments);
@@ -93,7 +111,8 @@ fn nothing_is_issued_into_a_file_that_takes_no_bytes() {
     let invite = ["invite", "--role", "contractor", "--name", "Ada", "--email", "ada@example.org"];
     for command in [&["service-account", "create", "acme"][..], &invite] {
         let arguments = [command, &["--server", &url, "--key", &key]].concat();
-        for stdout in [full_disk(), File::open(scene.path("read-only")).unwrap()] {
+        let read_only = File::open(scene.path("read-only")).unwrap();
+        for stdout in [full_disk().into(), read_only.into(), closed_pipe()] {
             assert!(fails_into(stdout, &arguments).contains("nothing was done"));
         }
     }

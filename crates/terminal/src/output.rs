@@ -5,7 +5,10 @@ use std::{
     fmt::Display,
     io::{self, IsTerminal as _, Write as _},
     process::ExitCode,
-    sync::OnceLock,
+    sync::{
+        OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
 };
 
 use attestry_client::failure::Failure;
@@ -95,10 +98,13 @@ impl Output {
         })
     }
 
-    /// Whether output was lost that someone wanted. A reader that chose to stop early, such as `head`, did not.
+    /// Whether output was lost that someone wanted. A reader that chose to stop early, such as `head`, did not,
+    /// unless it left before anything was printed.
     #[must_use]
     pub fn was_lost() -> bool {
-        UNWRITTEN.get().is_some_and(|error| error.kind() != io::ErrorKind::BrokenPipe)
+        UNWRITTEN.get().is_some_and(|error| {
+            error.kind() != io::ErrorKind::BrokenPipe || !DELIVERED.load(Ordering::Relaxed)
+        })
     }
 
     /// The exit code of a command, which fails if its output was lost.
@@ -131,10 +137,22 @@ impl Output {
 /// The first error in writing to standard output.
 static UNWRITTEN: OnceLock<io::Error> = OnceLock::new();
 
+/// Whether any line has reached standard output.
+static DELIVERED: AtomicBool = AtomicBool::new(false);
+
 /// Prints. An error is kept for [`Output::require_written`].
 fn print(text: &str) {
     let mut stdout = io::stdout().lock();
-    if let Err(error) = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush()) {
+    let mut write = |part: &str| stdout.write_all(part.as_bytes()).and_then(|()| stdout.flush());
+    // A long text can fail halfway, after its reader has seen enough.
+    let first_line =
+        if DELIVERED.load(Ordering::Relaxed) { None } else { text.split_inclusive('\n').next() };
+    let (first, rest) = text.split_at(first_line.map_or(0, str::len));
+    let written = write(first).and_then(|()| {
+        DELIVERED.fetch_or(!first.is_empty(), Ordering::Relaxed);
+        write(rest)
+    });
+    if let Err(error) = written {
         UNWRITTEN.get_or_init(|| error);
     }
 }
