@@ -226,6 +226,7 @@ fn forget(arguments: &ForgetArguments, output: &Output) -> Result<ExitCode, Fail
     output.good(format_args!(
         "erased the name and e-mail address of {key}; their keys and submissions remain"
     ));
+    output.line("  other programs' records of this person are erased only if an administrator of operations does this");
     output.json(&serde_json::json!({ "erased": key.to_string() }));
     Ok(ExitCode::SUCCESS)
 }

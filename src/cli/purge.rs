@@ -124,5 +124,11 @@ fn print_purged(purged: &Purged, output: &Output) {
     for path in &purged.run_files {
         output.line(format_args!("  purged from a run: {}", path.display()));
     }
+    if purged.is_lost {
+        return output.caution("a restore lost this release, so none of it may be used; ask the program for a new release");
+    }
     output.line("  the rest of the release verifies");
+    if purged.is_download_lost {
+        output.caution("a restore lost the part of the log that this download came from; for updates, export the release into a new directory");
+    }
 }

@@ -181,6 +181,13 @@ fn show(applied: &Recovered, output: &Output) {
     ] {
         output.row(name, count, 0);
     }
+    if applied.lost_releases > 0 {
+        output.caution(format_args!(
+            "Downloaded releases that are lost: {}. They are recalled, and their recipients are notified when the \
+             service starts. Submissions in them that are lost too, and must be submitted again: {}. Make a new release.",
+            applied.lost_releases, applied.lost_submissions
+        ));
+    }
     if let Some(version) = applied.raised_format {
         output.line(format_args!(
             "The log now has format version {version}, because earlier tools cannot follow a new name."

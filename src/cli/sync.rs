@@ -91,7 +91,14 @@ fn print(synced: &Synced, arguments: &Arguments, output: &Output) {
         output.line(format_args!("  {id}  {}{only}  since entry {}", status.status, status.index));
         for (disposition, purposes) in &change.dispositions {
             let scope = scope(*disposition, purposes, &change.recalls);
-            output.line(format_args!("    {disposition}{scope}: {}", disposition.instruction()));
+            let is_partial = *disposition == Disposition::Recalled && !change.recalls.is_empty();
+            let how = if is_partial {
+                " with `attestry purge`, which keeps any that must be preserved"
+            } else {
+                ""
+            };
+            output
+                .line(format_args!("    {disposition}{scope}: {}{how}", disposition.instruction()));
         }
     }
     let what = arguments.purpose.map(|purpose| format!(" for {purpose}")).unwrap_or_default();

@@ -67,6 +67,11 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let object = block_on(async {
         let client = arguments.caller.connect().await?;
         let catalogue = catalogue(&client).await?;
+        if !arguments.erase
+            && client.submission(arguments.subject).await.is_ok_and(|it| it.withdrawn)
+        {
+            output.caution("this submission is already withdrawn; another withdrawal changes nothing, unless you add --erase");
+        }
         let details = (reason, arguments.erase);
         let payload =
             draft_withdrawal(&client, &catalogue, arguments.subject, scope, details, note).await?;

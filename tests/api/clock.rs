@@ -29,13 +29,14 @@ use attestry::{
     vault::{FileKek, Vault, VaultParts, local_objects},
     webhook::Reach,
 };
+use attestry_app::{backends::Backends, backup, restore};
 use attestry_proof::format::FormatVersion;
 use attestry_scrub::ocr::Ocr;
 use chrono::{DateTime, TimeDelta, Utc};
 use serde_json::json;
 use tokio::sync::oneshot;
 
-use crate::api::support::{Member, ORIGIN, Refusal, Server, Token, engine};
+use crate::api::support::{AUDIENCE, Member, ORIGIN, Refusal, Server, Token, engine};
 
 const STALE: Refusal = (400, "stale-iat", "Issue time out of range");
 const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
@@ -151,6 +152,7 @@ pub async fn unopened() -> (Server, String) {
 }
 
 async fn unopened_with(ocr: Option<Arc<dyn Ocr>>, policies: &Arc<Policies>) -> (Server, String) {
+    AUDIENCE.set(ORIGIN);
     let directory = tempfile::tempdir().unwrap();
     engine::assign(directory.path()).await;
     let server = serve(directory, Arc::default(), ocr, policies).await;
@@ -165,6 +167,40 @@ pub async fn restarted(server: Server) -> Server {
         admin,
         ..serve(crate::api::support::stopped(server).await, ahead, None, &POLICIES).await
     }
+}
+
+/// Writes a backup beside the data directory, which must be on SQLite.
+pub async fn back_up(server: &Server) {
+    // As at a real start, which marks the journal as complete from here on.
+    server.service.prepare().await.unwrap();
+    let at = |name: &str| server.directory.path().join(name);
+    let (storage, backends) = (Storage::new(at("data"), None), Backends::default());
+    let source = backup::Source { storage: &storage, backends: &backends, address: None };
+    let (to, keys) = (at("backup"), at("backup-keys"));
+    backup::backup(&source, (to.to_str().unwrap(), keys.to_str().unwrap())).await.unwrap();
+}
+
+/// Loses the data directory, and continues from that backup under a new name.
+pub async fn restored(server: Server) -> Server {
+    const SUCCESSOR: &str = "log.test/successor";
+    let (admin, ahead) = (server.admin.clone(), Arc::clone(&server.clock_ahead));
+    let directory = crate::api::support::stopped(server).await;
+    let [data, from, keys] =
+        ["data", "backup", "backup-keys"].map(|name| directory.path().join(name));
+    std::fs::remove_dir_all(&data).unwrap();
+    let request = restore::Request {
+        storage: &Storage::new(data, None),
+        address: None,
+        source: from.to_str().zip(keys.to_str()),
+        successor: Some(SUCCESSOR),
+        is_confirmed: true,
+        wants_new_keys: false,
+        accepts_damage: false,
+        unnamed: &[],
+    };
+    Box::pin(restore::restore(&request, Backends::default())).await.unwrap();
+    AUDIENCE.set(SUCCESSOR);
+    Server { admin, ..serve(directory, ahead, None, &POLICIES).await }
 }
 
 async fn serve(

@@ -55,6 +55,7 @@ mod reload;
 mod remote;
 mod replay;
 mod restore;
+mod restore_recalls;
 mod review;
 mod serve;
 mod shown;

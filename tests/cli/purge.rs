@@ -208,6 +208,9 @@ fn what_is_cleared_again_with_other_files_goes() {
     let released = Released::taken_along();
     let Released { scene, ids: [changed, _] } = &released;
     clear_with_another_request(scene, changed);
+    let waits = scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json();
+    assert_eq!((&waits["removed"], &waits["cleared_anew"]), (&json!([]), &json!([changed])));
+    assert!(!fs::read_to_string(scene.path("release/tasks.jsonl")).unwrap().contains(changed));
     assert_eq!(codes(&released.export("1.0", "release").1["report"]), ["cleared-anew"]);
     let (state, _) = followed(scene);
     let verified = || released.verify(&scene.path("release"), &["--status", &state]);
@@ -278,11 +281,46 @@ fn a_case_still_gets_what_was_cleared_again_without_the_erased_file() {
         codes(&taken.released.verify(&taken.directory, &["--status", &state]).1),
         ["withdrawn"]
     );
+    // A hold that only preserves changes no public status, so `sync` asks the service.
+    let place = ["hold", "place", "--program", "pilot", "--submission", changed, "--preserve-only"];
+    let hold =
+        scene.run("lena", &[&place[..], &crate::cli::restore::MATTER].concat()).exits(DONE).json();
+    let synced = || scene.run("lab", &["sync", "--state", &state]).exits(DONE).json();
+    let held = synced();
+    assert_eq!((&held["suspended"], &held["recalled"]), (&json!([changed]), &json!([])), "{held}");
+    end_hold(scene, hold["hold"].as_str().unwrap());
+    assert_eq!(synced()["recalled"], json!([changed]));
     assert_eq!(taken.removals()[0]["confirmed_index"], json!(null));
     assert_eq!(taken.purge(&[]).exits(DONE).json()["removed"], json!([changed]));
     taken.purge(&ALL_GONE).exits(DONE);
     assert_eq!(taken.removals()[0]["state"], "purge-confirmed");
     taken.require_purged();
+}
+
+#[test]
+fn an_earlier_release_without_the_erased_file_is_only_suspended() {
+    let released = Released::taken_along();
+    let (scene, changed) = (&released.scene, &released.ids[1]);
+    clear_with_another_request(scene, changed);
+    released.create("2.0");
+    assert_eq!(released.export("2.0", "later").0, DONE);
+    let file = scene.path("request/added.txt");
+    fs::write(&file, "A memorandum about a named person.\n").unwrap();
+    let amends =
+        |member: &&str| scene.amend(member, changed, &format!("{member}-third")).code == DONE;
+    assert!(["cara", "carl"].iter().any(amends));
+    crate::cli::review::accept(scene, "rosa", changed);
+    released.create("3.0");
+    assert_eq!(released.export("3.0", "last").0, DONE);
+    erase_file(scene, changed, &file);
+    let purged = ["release", "later", "last"]
+        .map(|name| scene.run("lab", &["purge", &scene.at(name)]).exits(DONE).json());
+    assert_eq!(
+        purged.each_ref().map(|it| it["removed"] == json!([changed])),
+        [false, false, true],
+        "{purged:?}"
+    );
+    assert_eq!(purged[1]["suspended"], json!([changed]));
 }
 
 #[test]

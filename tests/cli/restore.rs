@@ -25,12 +25,12 @@ use crate::cli::{
     witness::{self, Witness},
 };
 
-const SECOND: [&str; 3] = ["--successor", "log.example/second", "--yes"];
+pub const SECOND: [&str; 3] = ["--successor", "log.example/second", "--yes"];
 const THIRD: [&str; 3] = ["--successor", "log.example/third", "--yes"];
-const MATTER: [&str; 5] = ["--matter", "Alder v. Birch", "--authority", "A letter.", "--yes"];
+pub const MATTER: [&str; 5] = ["--matter", "Alder v. Birch", "--authority", "A letter.", "--yes"];
 
 /// Two cleared submissions, of cara and carl, in a release; two legal officers; and an old trust policy.
-fn office() -> (Scene, [String; 2]) {
+pub fn office() -> (Scene, [String; 2]) {
     static MADE: Prepared<[String; 2]> = Prepared::new();
     MADE.copy(|| {
         let Released { scene, mut ids } = Released::taken_along();
@@ -44,7 +44,7 @@ fn office() -> (Scene, [String; 2]) {
 }
 
 /// Runs a command on the scene in `home`, with its backups in `data` and `keys`.
-fn on(home: &Path, command: &str, more: &[&str]) -> Run {
+pub fn on(home: &Path, command: &str, more: &[&str]) -> Run {
     let at = |name: &str| text(&home.join(name)).to_owned();
     let (log, data, keys) = (at("log"), at("data"), at("keys"));
     let places = match command {
@@ -56,7 +56,7 @@ fn on(home: &Path, command: &str, more: &[&str]) -> Run {
     attestry(&[&["--json", command, "--data", &log], &places[..], more].concat())
 }
 
-fn backup(scene: &Scene, more: &[&str]) -> Value {
+pub fn backup(scene: &Scene, more: &[&str]) -> Value {
     on(scene.directory.path(), "backup", more).exits(DONE).json()
 }
 
@@ -67,7 +67,7 @@ fn fails(run: Run, code: i32, words: &str) {
 }
 
 /// Kills the service, deletes its data directory and more, restores, checks the result and starts again.
-fn after_loss(scene: Scene, lost: &[&str], more: &[&str]) -> (Scene, Value) {
+pub fn after_loss(scene: Scene, lost: &[&str], more: &[&str]) -> (Scene, Value) {
     let (directory, settings) = scene.killed();
     let home = directory.path();
     lost.iter().chain(&["log"]).for_each(|name| fs::remove_dir_all(home.join(name)).unwrap());
@@ -92,7 +92,7 @@ fn quarantine(scene: &Scene, id: &str) -> String {
     case
 }
 
-fn erase(scene: &Scene, id: &str) {
+pub fn erase(scene: &Scene, id: &str) {
     let case = quarantine(scene, id);
     step(scene, &case, "reviewing", "review-begun", &[]);
     step(scene, &case, "upheld", "erasure-due", &["--because", "It is personal data."]);
@@ -357,21 +357,6 @@ fn a_hold_on_the_copies_of_erased_work_survives_a_restore_and_revives_nothing() 
     let holds = scene.run("lab", &["hold", "list"]).exits(DONE).json();
     assert!(holds.to_string().contains(&erased), "{holds}");
     assert_eq!(scene.run("lab", &["removals", "list"]).exits(DONE).json()["removals"], json!([]));
-}
-
-#[test]
-fn a_download_that_a_restore_lost_still_makes_a_recipient() {
-    let (scene, [_, erased]) = office();
-    scene.join("pilot", "consumer", "late");
-    backup(&scene, &[]);
-    let export = ["release", "export", "pilot", "1.0", &scene.at("late-copy")];
-    scene.run("late", &export).exits(DONE);
-    let (scene, _) = after_loss(scene, &[], &SECOND);
-    erase(&scene, &erased);
-    until("the deletion request", || {
-        let removals = scene.run("late", &["removals", "list"]).json();
-        removals.to_string().contains(&erased).then_some(())
-    });
 }
 
 #[test]

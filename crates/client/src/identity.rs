@@ -20,6 +20,19 @@ use uuid::Uuid;
 use crate::{Client, failure::Failure};
 
 impl Client {
+    /// The program of this client's key.
+    ///
+    /// # Errors
+    /// A [`Failure`] without a key, or if the log does not know it.
+    #[doc(hidden)]
+    pub async fn own_program(&self) -> Result<String, Failure> {
+        let key = self.signer()?.public_key().thumbprint();
+        Ok(self
+            .get_signed::<attestry_api::identity::keys::KeyInfo>(&format!("/api/v1/keys/{key}"))
+            .await?
+            .program)
+    }
+
     /// Replaces this client's key by another one.
     ///
     /// # Errors

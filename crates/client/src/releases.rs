@@ -110,11 +110,35 @@ impl Client {
         program: &str,
         version: &str,
     ) -> Result<Vec<Uuid>, Failure> {
+        self.restricted_members((program, version), false).await
+    }
+
+    /// The members of a release that an amendment has replaced. An earlier service lists the suspended ones instead.
+    ///
+    /// # Errors
+    /// A [`Failure`] if this key has no access.
+    #[doc(hidden)]
+    pub async fn superseded_members(
+        &self,
+        program: &str,
+        version: &str,
+    ) -> Result<Vec<Uuid>, Failure> {
+        self.restricted_members((program, version), true).await
+    }
+
+    async fn restricted_members(
+        &self,
+        (program, version): (&str, &str),
+        superseded: bool,
+    ) -> Result<Vec<Uuid>, Failure> {
         let mut all: Vec<Uuid> = Vec::new();
         loop {
-            let after = all.last().map(|last| format!("?after={last}")).unwrap_or_default();
+            let after = all.last().map(|last| format!("&after={last}")).unwrap_or_default();
             let page: Vec<Uuid> = match self
-                .get_signed(&format!("{}/suspended{after}", path(program, version)))
+                .get_signed(&format!(
+                    "{}/suspended?superseded={superseded}{after}",
+                    path(program, version)
+                ))
                 .await
             {
                 Err(failure) if failure.status() == Some(StatusCode::NOT_FOUND) => Vec::new(),

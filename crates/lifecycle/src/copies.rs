@@ -46,6 +46,21 @@ pub fn recalls(facts: Facts, is_held: bool, released: &[Released]) -> Option<Vec
     (suspends_part || !recalls.is_empty()).then_some(recalls)
 }
 
+/// The disposition of a copy that `is_spared` by the takedown behind a recall. A public status cannot leave out such a copy
+/// if a later release for the same purpose is recalled.
+#[must_use]
+pub const fn narrowed(
+    published: Option<Disposition>,
+    is_spared: bool,
+    is_cleared: bool,
+) -> Option<Disposition> {
+    match published {
+        Some(Disposition::Recalled) if is_spared && is_cleared => None,
+        Some(Disposition::Recalled) if is_spared => Some(Disposition::Suspended),
+        published => published,
+    }
+}
+
 /// Why a copy may not be used: a [`Disposition`], or the one restriction that a public status cannot express.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Restriction {
@@ -93,6 +108,8 @@ pub enum Version {
     Relisted,
     /// An amendment changed the files.
     Replaced,
+    /// A restore lost the release, so nothing proves which version it has.
+    Lost,
 }
 
 /// What a recipient must do with a copy whose published disposition is known; `None` if it may be used. Under any legal
@@ -108,6 +125,7 @@ pub fn restriction(
         (None, Version::Current) => return None,
         // The release no longer proves its clearance, but nothing is wrong with the files.
         (None, Version::Relisted) => Restriction::Suspended,
+        (None, Version::Lost) => Restriction::Recalled,
         (None, Version::Replaced) => Restriction::Superseded,
     };
     Some(if is_held { Restriction::Suspended } else { restriction })

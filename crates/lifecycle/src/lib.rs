@@ -1,4 +1,4 @@
-//! The status of a submission, and what each of its recipients must do.
+//! What a statement does to a submission, its status, and what each of its recipients must do.
 //!
 //! Consent, review, legal holds, cases and erasure are independent facts: work can be withdrawn and held at once. Every
 //! word that a page, command or statement shows is a view of them, and is decided here.
@@ -6,10 +6,12 @@
 #![forbid(unsafe_code)]
 #![deny(missing_docs)]
 
+mod change;
 mod copies;
 mod status;
 
 pub use self::{
-    copies::{Released, Restriction, Version, recalls, restriction},
+    change::{ALL_PURPOSES, Change, Decision, Event},
+    copies::{Released, Restriction, Version, narrowed, recalls, restriction},
     status::{Facts, Status},
 };

@@ -12,8 +12,10 @@ pub struct Facts {
     pub review: Option<Verdict>,
     /// Whether it is cleared for any purpose.
     pub is_cleared: bool,
-    /// Whether all consent was withdrawn.
+    /// Whether the whole submission was withdrawn, which is final.
     pub is_withdrawn: bool,
+    /// Whether its purposes were withdrawn by name, and none is left. An amendment can give consent again.
+    pub has_no_purpose: bool,
     /// Whether a legal hold suspends its use. One that only preserves does not.
     pub is_stopped: bool,
     /// Whether a case quarantines it.
@@ -53,7 +55,13 @@ impl Status {
     pub fn states(self) -> Option<Vec<State>> {
         match self {
             Self::Held | Self::Is(State::Uncleared) => None,
-            Self::Is(State::Withdrawn) => Some(vec![State::Withdrawn, State::Quarantined]),
+            Self::Is(State::Withdrawn) => Some(vec![
+                State::Withdrawn,
+                State::Quarantined,
+                State::Reviewed,
+                State::SentBack,
+                State::Attested,
+            ]),
             Self::Is(state) => Some(vec![state]),
         }
     }
@@ -79,7 +87,8 @@ impl Facts {
     #[must_use]
     pub const fn status(self) -> Status {
         match self.state() {
-            State::Quarantined if self.is_withdrawn => Status::Is(State::Withdrawn),
+            State::Erased => Status::Is(State::Erased),
+            _ if self.is_withdrawn || self.has_no_purpose => Status::Is(State::Withdrawn),
             State::Attested | State::Reviewed | State::Cleared if self.is_stopped => Status::Held,
             state => Status::Is(state),
         }
@@ -91,7 +100,7 @@ impl Facts {
         match (status, self.state()) {
             (_, State::Erased) => status == Status::Is(State::Erased),
             (Status::Held, _) => self.is_stopped,
-            (Status::Is(State::Withdrawn), _) => self.is_withdrawn,
+            (Status::Is(State::Withdrawn), _) => self.is_withdrawn || self.has_no_purpose,
             (Status::Is(State::Uncleared), state) => state != State::Cleared,
             (Status::Is(asked), state) => asked == state,
         }

@@ -114,6 +114,7 @@ impl World {
             review: self.is_accepted.then_some(Verdict::Accepted),
             is_cleared: self.is_cleared(0) || self.is_cleared(1),
             is_withdrawn: self.is_withdrawn,
+            has_no_purpose: self.refuses == [true; 2],
             is_stopped: self.is_stopped,
             is_quarantined: matches!(self.case, Case::Quarantining | Case::StaysLocked),
             is_ordered: matches!(self.case, Case::Ordered | Case::Erased),
@@ -219,7 +220,10 @@ fn a_search_by_status_finds_whatever_is_shown_with_it() {
             assert!(status.states().is_none_or(|it| it.contains(&facts.state())), "{facts:?}");
         }
         let is_shown_as_withdrawn = facts.status() == Status::Is(State::Withdrawn);
-        assert_eq!(is_shown_as_withdrawn, facts.is_withdrawn && !facts.is_ordered);
+        assert_eq!(
+            is_shown_as_withdrawn,
+            (facts.is_withdrawn || facts.has_no_purpose) && !facts.is_ordered
+        );
     }
 }
 

@@ -3,6 +3,7 @@
 //! Every step is idempotent. Nothing is served meanwhile, and the caller moves the guard only afterwards.
 
 mod journal;
+mod releases;
 mod statements;
 
 use std::{collections::BTreeSet, sync::Arc};
@@ -61,9 +62,19 @@ pub struct Recovered {
     pub suspended: u64,
     /// The cases that suspend them.
     pub cases: Vec<MatterId>,
+    /// Downloaded releases that are lost, and recalled.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub lost_releases: u64,
+    /// The submissions in them that are lost too.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub lost_submissions: u64,
     /// The format version to which the succession raised the log, if it did.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub raised_format: Option<FormatVersion>,
+}
+
+const fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 /// Restored work that a lost statement may have restricted.
@@ -136,12 +147,16 @@ impl Service {
         let mut doubtful =
             Doubtful { everything: !succession.journal_complete, ..Doubtful::default() };
         let lost = safeguards.since_restore(&*self.kernel.ledger).await?;
-        self.restate(lost, &mut recovered, &mut doubtful).await?;
+        let (released, restored) = (releases::journaled(lost), LeafIndex(succession.size));
+        self.restate((lost, &released, restored), &mut recovered, &mut doubtful).await?;
+        (recovered.lost_releases, recovered.lost_submissions) =
+            Box::pin(self.record_lost_work(&released, restored)).await?;
         recovered.erasures = self.legal.order_lost_erasures(leaf).await?;
         self.erase_due().await?;
         self.replay_journal().await?;
         self.legal.suspend((succession, leaf), &doubtful, &mut recovered).await?;
         Box::pin(self.legal.open_withdrawal_cases()).await?;
+        Box::pin(self.notify_of_lost_releases(&released, succession.journal_complete)).await?;
 
         let (origin, head) = (self.kernel.log.origin().to_owned(), self.kernel.log.head());
         let done = Safeguard::Restored { origin, size: head.size.0, root: Digest(head.root) };

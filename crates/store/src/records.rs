@@ -135,7 +135,7 @@ impl SubmissionRecord {
         self.review.filter(|review| Some(review.index) > self.last_attested)
     }
 
-    /// What its status is decided from.
+    /// What its status is decided from, except for the consent to single purposes, which only its statements have.
     #[doc(hidden)]
     #[must_use]
     pub fn facts(&self) -> Facts {
@@ -145,6 +145,7 @@ impl SubmissionRecord {
             review: self.current_review().map(verdict),
             is_cleared: !self.cleared.is_empty(),
             is_withdrawn: self.withdrawn,
+            has_no_purpose: false,
             is_stopped: self.held,
             is_quarantined: self.quarantined,
             is_ordered: self.ordered,

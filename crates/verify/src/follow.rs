@@ -433,6 +433,13 @@ impl Follower {
         self.releases.get(&index.0) == Some(&Digest(leaf))
     }
 
+    /// Whether the log has a release's statement with this leaf hash, at any position.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn lists_release(&self, leaf: Hash) -> bool {
+        self.releases.values().any(|it| it.0 == leaf)
+    }
+
     /// The checkpoint that everything read led to, judged anew. The words themselves rest on whoever can
     /// write what was kept.
     ///

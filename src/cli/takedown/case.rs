@@ -153,13 +153,18 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
 }
 
 fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
-    let cases = block_on(async { caller.connect().await?.cases().await })?;
+    let (cases, is_of_operations) = block_on(async {
+        let client = caller.connect().await?;
+        Ok((client.cases().await?, client.own_program().await? == "operations"))
+    })?;
     if cases.is_empty() {
         output.line("no cases");
     }
     for CaseInfo { id, program, ground, channel, state, .. } in &cases {
         let state = super::names::case(state);
-        output.line(format_args!("{id}  {state:<21}  {ground}, by {channel}, in {program}"));
+        let is_elsewhere = is_of_operations && program != "operations";
+        let note = if is_elsewhere { "; only that program's officers can open it" } else { "" };
+        output.line(format_args!("{id}  {state:<21}  {ground}, by {channel}, in {program}{note}"));
     }
     output.json(&serde_json::json!({ "cases": cases }));
     Ok(ExitCode::SUCCESS)

@@ -183,16 +183,42 @@ fn list(arguments: &ListArguments, output: &Output) -> Result<ExitCode, Failure>
 }
 
 fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let hold = block_on(async { arguments.caller.connect().await?.hold(arguments.hold).await })?;
+    let (hold, names) = block_on(async {
+        let client = arguments.caller.connect().await?;
+        let hold = client.hold(arguments.hold).await?;
+        let names = custodian_names(&client, &hold).await;
+        Ok((hold, names))
+    })?;
     tell(&hold, output);
     for submission in &hold.submissions {
         output.line(format_args!("  {submission}"));
     }
     for custodian in &hold.custodians {
-        output.line(format_args!("  custodian {}: {}", custodian.key, reached(custodian)));
+        let key = &custodian.key;
+        let name = names.get(key).map_or_else(|| key.clone(), |name| format!("{name} ({key})"));
+        output.line(format_args!("  custodian {name}: {}", reached(custodian)));
     }
     output.json(&hold);
     Ok(ExitCode::SUCCESS)
+}
+
+/// The names of a hold's custodians by key, as far as the caller may see the members of their own program.
+async fn custodian_names(
+    client: &attestry_client::Client,
+    hold: &HoldInfo,
+) -> std::collections::HashMap<String, String> {
+    let (mut names, mut from) = (std::collections::HashMap::new(), 0);
+    let Ok(program) = client.own_program().await else { return names };
+    while names.len() < hold.custodians.len() {
+        let page = client.members(&program, from).await.unwrap_or_default();
+        let Some(last) = page.last() else { break };
+        from = last.key.enrolled_index + 1;
+        let custodians = page
+            .into_iter()
+            .filter(|it| hold.custodians.iter().any(|named| named.key == it.key.thumbprint));
+        names.extend(custodians.filter_map(|it| Some((it.key.thumbprint, it.name?))));
+    }
+    names
 }
 
 fn tell(hold: &HoldInfo, output: &Output) {

@@ -51,6 +51,9 @@ impl World {
         for (at, it) in self.facts.submissions.iter().enumerate() {
             self.compare_submission(it).await.map_err(|why| format!("submission {at}, {why}"))?;
         }
+        for it in &self.facts.lost {
+            self.compare_lost_copy(it, &it.copies[0]).await?;
+        }
         for (at, it) in self.facts.drafts.iter().enumerate() {
             let draft = ledger.portal().unwrap().portal_draft(it.id).await.unwrap().unwrap();
             let is_stored = self.is_stored(draft.vault_id, it.file).await;
@@ -112,7 +115,13 @@ impl World {
             self.server.get(path).by(&self.offices[facts.seat_of(it).program].first).send().await;
         let status = shown.status(200).json()["status"].take();
         same("shown as erased", &(status == "erased"), &it.is_erased)?;
-        same("shown as withdrawn", &(status == "withdrawn"), &(it.is_withdrawn && !it.is_erased))?;
+        let has_none =
+            Purpose::ALL[..2].iter().all(|purpose| it.withdrawn_purposes.contains(purpose));
+        same(
+            "shown as withdrawn",
+            &(status == "withdrawn"),
+            &((it.is_withdrawn || has_none) && !it.is_erased),
+        )?;
         self.compare_view(it).await?;
         self.compare_copies(it).await?;
         if it.is_erased {
@@ -170,9 +179,12 @@ impl World {
             return same("copies without a status", &it.copies.len(), &0);
         };
         let Payload::Status(said) = Payload::parse(&said, false).unwrap() else { panic!() };
-        let has_erased =
-            |copy: &Delivery| copy.files.iter().any(|file| !it.stored().contains(file));
+        let has_erased = |copy: &Delivery| it.may_have_erased(copy);
         for (at, copy) in it.copies.iter().enumerate() {
+            if copy.is_lost {
+                self.compare_lost_copy(it, copy).await?;
+                continue;
+            }
             let is_cleared = said.body().purposes.contains(&copy.purpose);
             let release = (copy.purpose, copy.release["judged_at"].as_u64().unwrap());
             let told = Disposition::of((said.body().status, said.recall()), is_cleared, release);

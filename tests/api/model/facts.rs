@@ -72,6 +72,8 @@ pub struct Delivery {
     pub purpose: Purpose,
     pub files: Vec<usize>,
     pub is_deleted: bool,
+    /// Whether a restore lost the release, and with it the record of which version it has.
+    pub is_lost: bool,
 }
 
 impl Submission {
@@ -81,8 +83,12 @@ impl Submission {
     }
 
     pub fn copies_of_erased(&self) -> impl Iterator<Item = &Delivery> {
-        let stored = self.stored();
-        self.copies.iter().filter(move |copy| copy.files.iter().any(|file| !stored.contains(file)))
+        self.copies.iter().filter(|copy| self.may_have_erased(copy))
+    }
+
+    pub fn may_have_erased(&self, copy: &Delivery) -> bool {
+        let files = if copy.is_lost { Vec::from_iter(self.files()) } else { copy.files.clone() };
+        files.iter().any(|file| !self.stored().contains(file))
     }
 
     pub fn current(&self) -> &[usize] {
@@ -158,6 +164,8 @@ pub struct Facts {
     pub people: Vec<Option<String>>,
     pub seats: Vec<Seat>,
     pub submissions: Vec<Submission>,
+    /// Released submissions that a restore lost.
+    pub lost: Vec<Submission>,
     pub drafts: Vec<PortalDraft>,
     /// The active ones.
     pub holds: Vec<Hold>,

@@ -99,6 +99,13 @@ impl World {
     pub async fn release_hold(&mut self) {
         let Some(at) = self.dice.pick(&self.facts.holds, |_| true) else { return };
         let hold = self.facts.holds.remove(at);
+        if hold.office == OPERATIONS
+            && matches!(hold.scope, Scope::Person(0))
+            && self.facts.people[0].is_some()
+        {
+            let own = hold_release(&self.server, &self.conflicted, hold.id);
+            assert!(self.server.send(&own, &self.conflicted).await.status.is_client_error());
+        }
         let officer = &self.offices[hold.office].first;
         self.server.send(&hold_release(&self.server, officer, hold.id), officer).await.status(201);
     }
@@ -255,6 +262,8 @@ impl World {
         ] {
             server.step(&office.first, case.id, &step).await;
         }
+        let repeated = Step::new("reviewing", "review-begun");
+        assert!(server.try_step(&office.first, case.id, &repeated).await.status.is_client_error());
         let shown = server.case(&office.second, case.id).await;
         server
             .send(&case_approval(server, &office.second, &shown), &office.second)
@@ -317,5 +326,27 @@ impl World {
         facts.submissions[case.submission].ordered_drafts.extend(&drafts);
         self.settle().await;
         self.check_messages(case, &drafts).await;
+        for draft in drafts
+            .iter()
+            .map(|at| &self.facts.drafts[*at])
+            .filter(|it| it.is_waiting && !it.is_stored)
+        {
+            let feed = self
+                .server
+                .get("/api/v1/draft-events")
+                .token(&self.portal_token)
+                .send()
+                .await
+                .status(200)
+                .json();
+            let is_it = |it: &&Value| {
+                it["type"] == "draft.waiting" && it["data"]["draft"] == json!(draft.id)
+            };
+            assert_eq!(
+                feed["events"].as_array().unwrap().iter().filter(is_it).count(),
+                1,
+                "{feed}"
+            );
+        }
     }
 }

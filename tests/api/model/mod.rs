@@ -6,6 +6,7 @@ mod checks;
 mod facts;
 mod legal;
 mod people;
+mod restore;
 mod routes;
 mod work;
 
@@ -25,7 +26,7 @@ use serde_json::json;
 use self::facts::{Facts, OPERATIONS, PILOT, PROGRAMS, Scope};
 use crate::api::{
     clock,
-    support::{Member, Server, fsck, new_id, record_calls},
+    support::{Member, Server, engine, fsck, new_id, record_calls},
 };
 
 const STEPS: usize = 60;
@@ -38,7 +39,6 @@ async fn random_histories_keep_every_promise() {
     }
     // Otherwise a change to the generator could make the test pass without trying anything.
     let situations = [
-        "a confirmed deletion",
         "a draft in a pack",
         "a draft kept by a hold",
         "a hold on work under a revoked key",
@@ -59,6 +59,8 @@ async fn random_histories_keep_every_promise() {
         "withdrawn work at a release",
         "work suspended for misuse",
     ];
+    // These have histories of their own below.
+    seen.retain(|it| !["a confirmed deletion", "a lossy restore"].contains(it));
     assert_eq!(seen, BTreeSet::from(situations));
     routes::require_all_covered(&calls.borrow());
 }
@@ -179,6 +181,41 @@ async fn work_that_is_submitted_again_during_a_claim_is_not_released() {
     fsck(world.server).await;
 }
 
+#[tokio::test]
+async fn a_case_reaches_the_copy_in_a_release_that_a_restore_lost() {
+    engine::stay_on_sqlite();
+    let (mut world, id) = (Box::pin(World::new(1, FormatVersion::LATEST)).await, new_id());
+    world.facts.files = 1;
+    world.submit_as(id, 0, 0).await;
+    world.review().await;
+    world.settle().await;
+    world.waive().await;
+    world.settle().await;
+    let mut world = Box::pin(world.lose_a_release()).await;
+    assert!(world.facts.submissions[0].copies[0].is_lost);
+    let everything = (Scope::Program, HoldScope::Program, BTreeSet::new());
+    Box::pin(world.place_hold(PILOT, everything, true)).await;
+    world.release_hold().await;
+    Box::pin(world.object_to(0, None)).await;
+    assert_eq!(world.requested_deletions().await, [id]);
+    world.confirm_deletion().await;
+    world.settle().await;
+    fsck(world.server).await;
+}
+
+#[tokio::test]
+async fn a_contractor_who_is_an_officer_elsewhere_cannot_release_the_hold_on_themselves() {
+    let mut world = Box::pin(World::new(1, FormatVersion::LATEST)).await;
+    world.facts.files = 1;
+    world.submit_as(new_id(), 0, 0).await;
+    let signed = HoldScope::Contractor(KeyId(world.facts.seats[0].key.thumbprint()));
+    Box::pin(world.place_hold(OPERATIONS, (Scope::Person(0), signed, BTreeSet::new()), false))
+        .await;
+    world.release_hold().await;
+    world.settle().await;
+    fsck(world.server).await;
+}
+
 /// `MODEL_SEEDS=FIRST..END` and `MODEL_STEPS` choose other sequences.
 #[tokio::test]
 #[ignore = "takes minutes; tests/run --deep"]
@@ -240,6 +277,8 @@ impl Office {
 struct World {
     server: Server,
     offices: Vec<Office>,
+    /// The first contractor, as a legal officer of `operations`.
+    conflicted: Member,
     portal_token: String,
     facts: Facts,
     dice: Dice,
@@ -262,10 +301,12 @@ impl World {
         let call = server.put("/api/v1/programs/pilot/service-accounts/portal").json(&body);
         let account = call.by(&server.admin).send().await.status(200).json();
         let portal_token = account["token"].as_str().unwrap().to_owned();
+        let conflicted = server.person_in("operations", &["legal"], "Person0@Example.org").await;
         let (facts, seen) = Default::default();
         let mut world = Self {
             server,
             offices,
+            conflicted,
             portal_token,
             facts,
             dice: Dice(seed),
@@ -325,6 +366,9 @@ async fn run(seed: u64, steps: usize, format: FormatVersion) -> BTreeSet<&'stati
     for step in 0..steps {
         let action = [0, 4, 0].get(step).copied().unwrap_or_else(|| world.dice.below(RESTART + 1));
         println!("seed {seed}, step {step}: action {action}");
+        if step == steps * 3 / 4 && seed % 8 == 7 && format.supports(Feature::Succession) {
+            world = Box::pin(world.lose_a_release()).await;
+        }
         if action == RESTART {
             world.server = clock::restarted(world.server).await;
             world.seen.insert("a restart");

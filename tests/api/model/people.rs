@@ -68,7 +68,7 @@ impl World {
 
     async fn revoke(&mut self, at: usize, reason: &str) {
         let seat = &mut self.facts.seats[at];
-        self.server.revoke(&self.server.admin, &seat.key, reason).await.status(201);
+        self.server.revoke(&self.offices[seat.program].admin, &seat.key, reason).await.status(201);
         seat.is_valid = false;
     }
 
@@ -135,34 +135,35 @@ impl World {
     pub async fn forget_contractor(&mut self) {
         let at = self.active_seat();
         if self.forget_seat(at).await {
-            self.add_person(&[self.facts.seats[at].program]).await;
+            self.add_person(&[PILOT, 1][..=self.facts.seats[at].program]).await;
         }
     }
 
-    /// Each program has its own record of a person, and erases only that.
+    /// An administrator of `operations` erases a person in every program, or in none.
     async fn forget_seat(&mut self, at: usize) -> bool {
-        let (facts, Seat { person, program, .. }) = (&self.facts, &self.facts.seats[at]);
-        let (person, program) = (*person, *program);
-        let is_theirs = |seat: &Seat| (seat.person, seat.program) == (person, program);
-        let is_their_draft = |it: &PortalDraft| (it.person, PILOT) == (person, program);
+        let (facts, person) = (&self.facts, self.facts.seats[at].person);
+        let is_theirs = |seat: &Seat| seat.person == person;
+        let is_their_draft = |it: &PortalDraft| it.person == person;
         let work = || facts.submissions.iter().filter(|it| is_theirs(facts.seat_of(it)));
         let mut drafts = facts.drafts.iter().filter(|it| is_their_draft(it) && it.is_stored);
         let is_disputed = work()
             .any(|it| facts.is_held(it) || it.is_recalled || !it.is_erased && facts.is_locked(it))
             || drafts.any(|it| facts.is_draft_held(it))
-            || facts.holds.iter().filter(|hold| hold.office == program).any(|hold| {
+            || facts.holds.iter().any(|hold| {
                 hold.custodian == Some(person)
                     || matches!(hold.scope, Scope::Person(it) if it == person)
             });
         let is_forgotten = self.forget(&facts.seats[at].key).await;
         assert!(!(is_disputed && is_forgotten), "person {person} is a party to a dispute");
-        let is_in_doubt = !facts.holds.is_empty() || work().any(|it| it.was_in_case);
+        let is_in_doubt =
+            !facts.holds.is_empty() || work().any(|it| it.was_in_case) || !facts.lost.is_empty();
         assert!(is_forgotten || is_disputed || is_in_doubt, "nothing needs person {person}");
         self.seen.insert(if is_forgotten { "an erased name" } else { "a name kept for a dispute" });
         if !is_forgotten {
             return false;
         }
         // Nothing links their keys any more.
+        self.facts.people[person] = None;
         for seat in self.facts.seats.iter_mut().filter(|it| is_theirs(it)) {
             seat.person = self.facts.people.len();
             self.facts.people.push(None);

@@ -177,11 +177,19 @@ impl World {
             facts.is_open(it) && !it.is_accepted && facts.is_known(facts.seat_of(it))
         };
         let Some(at) = self.dice.pick(&facts.submissions, waits) else { return };
-        let it = &facts.submissions[at];
+        self.accept(at).await;
+    }
+
+    pub async fn accept(&mut self, at: usize) {
+        let (facts, it) = (&self.facts, &self.facts.submissions[at]);
         let reviewer = &self.offices[facts.seat_of(it).program].reviewer;
         let accepted = review(&self.server, reviewer, it.work.id, &it.leaves, true);
-        self.server.send(&accepted, reviewer).await.status(201);
-        self.facts.submissions[at].is_accepted = true;
+        self.server.send(&accepted, reviewer).await.status(if it.is_complete() {
+            201
+        } else {
+            400
+        });
+        self.facts.submissions[at].is_accepted = it.is_complete();
     }
 
     pub async fn waive(&mut self) {
@@ -232,6 +240,13 @@ impl World {
             self.seen.extend(purposes.as_ref().map(|_| "erasure requested by purposes"));
         }
         server.send(&draft, owner).await.status(201);
+        // The same request again, as after a lost answer.
+        let last = server.service.ledger().submission(it.work.id).await.unwrap().unwrap().said;
+        assert!(server.send(&draft, owner).await.status.is_success());
+        assert_eq!(
+            server.service.ledger().submission(it.work.id).await.unwrap().unwrap().said,
+            last
+        );
         it.is_withdrawn = purposes.is_none();
         it.was_in_case |= it.is_withdrawn || it.asks_for_erasure;
         it.withdrawn_purposes.extend(purposes.into_iter().flatten());
@@ -370,7 +385,7 @@ impl World {
         for at in downloaded {
             let it = &mut self.facts.submissions[at];
             let (release, files) = (created.json(), it.current().to_vec());
-            it.copies.push(Delivery { release, purpose, files, is_deleted: false });
+            it.copies.push(Delivery { release, purpose, files, is_deleted: false, is_lost: false });
         }
     }
 

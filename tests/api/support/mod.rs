@@ -31,7 +31,7 @@ pub use office::{approval, review, waiver};
 pub use payload::{effort, manifest, withdrawal};
 pub use post::{MailServer, courier, courier_with};
 pub use receiver::Receiver;
-pub use server::{ORIGIN, Server, findings, fsck, fsck_notes, fsck_of_a_copy, stopped};
+pub use server::{AUDIENCE, ORIGIN, Server, findings, fsck, fsck_notes, fsck_of_a_copy, stopped};
 pub use statement::{Draft, Message, cbor};
 pub use token::Token;
 pub use uses::{accepts, arrived, purged, purged_but, used};

@@ -28,6 +28,11 @@ use crate::support::{TIMEOUT, wait::eventually};
 /// The log's name in every test.
 pub const ORIGIN: &str = "log.test/attestry";
 
+thread_local! {
+    /// The name for which statements and tokens are signed. A restore changes it.
+    pub static AUDIENCE: std::cell::Cell<&'static str> = const { std::cell::Cell::new(ORIGIN) };
+}
+
 pub struct Server {
     pub url: String,
     pub admin: Member,

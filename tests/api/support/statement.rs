@@ -4,7 +4,7 @@ use attestry_proof::{hash::Hash, key::Thumbprint};
 use coset::cbor::Value;
 use uuid::Uuid;
 
-use super::{Member, ORIGIN};
+use super::{AUDIENCE, Member};
 
 const SEALED: &str = "application/vnd.attestry.statement+json";
 
@@ -39,7 +39,7 @@ impl Draft {
         let claims = vec![
             (Value::from(1), Value::from(member.thumbprint().uri())),
             (Value::from(2), Value::from(format!("urn:uuid:{submission}"))),
-            (Value::from(3), Value::from(ORIGIN)),
+            (Value::from(3), Value::from(AUDIENCE.get())),
             (Value::from(6), Value::from(issued_at)),
         ];
         Self { submission, protected, claims, payload }

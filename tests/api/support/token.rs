@@ -8,7 +8,7 @@ use base64::{
 use chrono::Utc;
 use serde_json::{Value, json};
 
-use super::{Member, ORIGIN, random};
+use super::{AUDIENCE, Member, random};
 
 #[derive(Clone)]
 pub struct Token {
@@ -26,7 +26,7 @@ impl Token {
     pub fn at(now: i64, member: &Member, method: &str, url: &str, body: &[u8]) -> Self {
         let issuer = member.thumbprint().uri();
         let mut claims = json!({
-            "iss": issuer, "sub": issuer, "aud": ORIGIN, "iat": now, "exp": now + 120,
+            "iss": issuer, "sub": issuer, "aud": AUDIENCE.get(), "iat": now, "exp": now + 120,
             "jti": URL_SAFE_NO_PAD.encode(random::<16>()),
             "htm": method, "htu": url.split('?').next().unwrap(),
         });

@@ -238,3 +238,30 @@ async fn a_person_of_an_earlier_release_is_still_found_by_address_once_converted
     let officer = server.person(&["legal"], "first@example.org").await;
     assert!(members.by(&officer).send().await.status(200).json().to_string().contains("Olga"));
 }
+
+#[tokio::test]
+async fn operations_reaches_a_person_in_every_program_and_an_administrator_only_in_their_own() {
+    let server = clock::start().await;
+    server.open_program("second").await;
+    let local = server.person_in("pilot", &["admin"], "eve@example.org").await;
+    let record =
+        async |key: &Member| server.service.ledger().key(key.thumbprint()).await.unwrap().unwrap();
+    for (name, admin, reaches) in [("ann", &local, false), ("bob", &server.admin, true)] {
+        let here = server.person_in("pilot", &["contractor"], &format!("{name}@example.org")).await;
+        let there =
+            server.person_in("second", &["contractor"], &format!("{name}+work@Example.org")).await;
+        server.revoke(admin, &here, "misuse").await.status(201);
+        assert_eq!(record(&there).await.revoked.is_some(), reaches);
+        server
+            .delete(format!("/api/v1/keys/{}/person", here.thumbprint()))
+            .by(admin)
+            .send()
+            .await
+            .status(204);
+        assert_eq!(
+            [record(&here).await.person.is_none(), record(&there).await.person.is_none()],
+            [true, reaches]
+        );
+    }
+    fsck(server).await;
+}

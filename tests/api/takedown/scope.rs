@@ -371,8 +371,12 @@ async fn a_hold_pauses_the_recipients_deadline() {
     assert_eq!(officers.reaches(case, "propagating").await["paused_deadlines"], json!([]));
     server.send(&hold(server, officer, matter_id(), HoldScope::Program), officer).await.status(201);
     assert_eq!(server.case(officer, case).await["paused_deadlines"], json!(["tell-recipients"]));
-    let page = super::routing::page(server, officer, &format!("/cases/{case}")).await;
-    assert!(page.contains("Paused by a legal hold"));
+    for path in [format!("/cases/{case}"), "/cases".to_owned()] {
+        assert!(
+            super::routing::page(server, officer, &path).await.contains("Paused by a legal hold"),
+            "{path}"
+        );
+    }
 }
 
 #[tokio::test]

@@ -132,6 +132,20 @@ pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<C
     Ok(card)
 }
 
+/// Removes the documents, so that no loader finds a task.
+pub(crate) fn remove(directory: &Path) -> io::Result<()> {
+    [TASKS, FILE_LIST, README, CROISSANT, PROVENANCE, SUMS]
+        .iter()
+        .try_for_each(|name| remove_file(&directory.join(name)))
+}
+
+fn remove_file(path: &Path) -> io::Result<()> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+        _ => Ok(()),
+    }
+}
+
 /// The lines of `files.jsonl` for one member.
 fn list_files(
     directory: &Path,
@@ -149,10 +163,8 @@ fn list_files(
 
 /// Removes and recreates a file, to avoid writing through a link.
 fn recreate(path: &Path) -> io::Result<File> {
-    match fs::remove_file(path) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
-        _ => File::create_new(path),
-    }
+    remove_file(path)?;
+    File::create_new(path)
 }
 
 /// Relative paths of a side's files.

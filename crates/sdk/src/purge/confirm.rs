@@ -37,6 +37,15 @@ pub(super) async fn waiting_cases(client: &Client, release: Uuid) -> Result<Vec<
     Ok(waiting.into_iter().map(|it| it.case).collect())
 }
 
+/// Whether the service has a record of the release.
+pub(super) async fn is_known(client: &Client, folder: &ReleaseFolder) -> Result<bool, Failure> {
+    let (program, version) = folder.name();
+    match client.release(program, version).await {
+        Err(failure) if failure.status().is_some_and(|status| status.as_u16() == 404) => Ok(false),
+        found => Ok(found?.id == folder.release().0),
+    }
+}
+
 /// What remains of the deleted files outside the release's directory.
 #[derive(Clone, Debug)]
 pub struct Leftovers {

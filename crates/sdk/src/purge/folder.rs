@@ -26,6 +26,7 @@ use attestry_verify::{
 use uuid::Uuid;
 
 use super::{
+    history::Loss,
     plan::{Affected, PurgePlan},
     staging::Staging,
 };
@@ -111,7 +112,7 @@ impl ReleaseFolder {
         &self,
         known: &Follower,
         origin: &str,
-        format: FormatVersion,
+        (format, loss): (FormatVersion, Option<Loss>),
     ) -> Result<PurgePlan, Failure> {
         let header = self.stated.header();
         let key = known.service_key_with(header.issuer);
@@ -129,7 +130,10 @@ impl ReleaseFolder {
             )));
         }
         let (purpose, from) = (self.said.purpose, LeafIndex(self.said.judged_at));
-        let came_at = taken_along_at(&self.path);
+        if let Some(loss) = loss.filter(|it| it.has_release) {
+            return Ok(self.plan_for_lost_release(known, LeafIndex(loss.restored.0)));
+        }
+        let came_at = loss.map_or_else(|| taken_along_at(&self.path), |it| it.restored);
         let (mut plan, listed) = (PurgePlan::default(), self.listed()?);
         for submission in self.members.iter().copied() {
             let Some(status) = known.words().get(&submission) else { continue };
@@ -174,8 +178,23 @@ impl ReleaseFolder {
         Ok(plan)
     }
 
-    pub(super) const fn purpose(&self) -> attestry_proof::payload::withdrawal::Purpose {
-        self.said.purpose
+    /// Every member is recalled by the succession, unless the log suspends it.
+    fn plan_for_lost_release(&self, known: &Follower, succession: LeafIndex) -> PurgePlan {
+        let mut plan = PurgePlan::default();
+        for submission in self.members.iter().copied() {
+            let disposition = known.disposition(submission, self.said.purpose, succession.0);
+            match known
+                .words()
+                .get(&submission)
+                .filter(|_| disposition == Some(Disposition::Suspended))
+            {
+                Some(status) => plan
+                    .suspended
+                    .push(Affected { submission, status_entry: LeafIndex(status.index) }),
+                None => plan.recalled.push(Affected { submission, status_entry: succession }),
+            }
+        }
+        plan
     }
 
     /// The release's program and version.

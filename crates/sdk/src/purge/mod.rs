@@ -5,29 +5,23 @@
 
 mod confirm;
 mod folder;
+mod history;
 mod plan;
 mod run_logs;
 mod runs;
 mod staging;
 
-use std::{
-    path::{Path, PathBuf},
-    time::Duration,
-};
+use std::path::PathBuf;
 
 use attestry_client::{Client, failure::Failure, write};
 use attestry_proof::{
     cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
-    log::{
-        tree::verify_consistency,
-        trust::{TrustError, TrustedCheckpoint},
-    },
     payload::status::SubmissionStatus,
 };
 use attestry_verify::{
     Arguments as Verification,
     follow::Follower,
-    release::{SUBMISSIONS, read_whole, taken_along_at},
+    release::{SUBMISSIONS, read_whole},
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde::Serialize;
@@ -43,7 +37,6 @@ use crate::{
     Error, Event, Progress, Warning,
     download::documents,
     signing::{Logged, SigningOptions},
-    sync::follow::{empty_state, follow_log, read_state, save_state},
     verify::verify,
 };
 
@@ -54,9 +47,6 @@ pub use self::{
 
 /// Statements fetched at once.
 const REQUESTS_AT_ONCE: usize = 8;
-/// Retries while the log's checkpoint is older than the release's.
-const CHECKPOINT_RETRIES: usize = 10;
-const CHECKPOINT_RETRY_DELAY: Duration = Duration::from_millis(500);
 
 /// Which release to purge, and whether to confirm the deletion.
 #[derive(Default)]
@@ -108,6 +98,13 @@ pub struct Purged {
     pub run_files: Vec<PathBuf>,
     /// The confirmations that this call signed.
     pub confirmed: Vec<Logged>,
+    /// Whether a restore lost the release, which recalls all of it.
+    #[serde(rename = "lost", skip_serializing_if = "std::ops::Not::not")]
+    pub is_lost: bool,
+    /// Whether a restore lost only the part of the log in which it was downloaded.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub is_download_lost: bool,
     /// Whether a deletion still needs a confirmation.
     #[serde(skip)]
     #[doc(hidden)]
@@ -133,17 +130,18 @@ async fn delete_and_confirm(
     request.runs.iter().try_for_each(|path| runs::require_folder(path))?;
     let staging = Staging::beside(folder.path())?;
     let logged = client.about().await?.size;
-    let known = follow(client, &folder, request.state.as_deref()).await?;
-    let mut plan = folder.plan(&known, client.origin(), client.format_version())?;
-    let is_cleared =
-        |id| known.words().get(&id).is_some_and(|it| it.allows(Some(folder.purpose())));
-    plan.decide_superseded(client, folder.name(), is_cleared).await?;
+    let (known, loss) = history::follow(client, &folder, request.state.as_deref()).await?;
+    let is_lost = loss.is_some_and(|it| it.has_release);
+    let mut plan = folder.plan(&known, client.origin(), (client.format_version(), loss))?;
+    plan.decide_versions(client, folder.name(), |id| is_final(&known, id)).await?;
     let still_requested = plan.apply_cases(client, folder.release().0).await?;
     plan.apply_holds(client, folder.release().0, &staging).await?;
     plan.require_none_staged(&staging)?;
-    let mut affected = [&plan.recalled[..], &plan.suspended, &plan.held, &plan.restated].concat();
+    let replaced = plan.replaced(client, folder.name()).await?;
+    let mut affected =
+        [&plan.recalled[..], &plan.suspended, &plan.held, &plan.restated, &replaced].concat();
     // The rest of the release would not verify with a status that this version cannot read.
-    affected.retain(|it| !known.unread().contains(&it.status_entry.0));
+    affected.retain(|it| !is_lost && !known.unread().contains(&it.status_entry.0));
     save_status_entries(client, &folder, &affected).await?;
     progress.check()?;
     let removed = stage_recalled(&folder, &staging, &plan.recalled)?;
@@ -151,7 +149,10 @@ async fn delete_and_confirm(
         documents::write_for(client.format_version(), folder.path())
             .map_err(|error| folder.unusable(&error))?;
     }
-    verify_remainder(client, &folder, &staging, &plan, progress)?;
+    match is_lost {
+        true => documents::remove(folder.path()).map_err(|error| folder.unusable(&error))?,
+        false => verify_remainder(client, &folder, &staging, &plan, progress)?,
+    }
     if !removed.is_empty() {
         warn_of_copies(&folder, &staging, progress);
     }
@@ -170,17 +171,22 @@ async fn delete_and_confirm(
         removed,
         run_files,
         confirmed: Vec::new(),
+        is_lost,
+        is_download_lost: loss.is_some() && !is_lost,
         is_unconfirmed: false,
     };
     progress.emit(Event::Purged(&purged));
     let deleted = ids(&purged.recalled);
     staging.require_none_beside(&deleted)?;
     let is_unsigned = !purged.removed.is_empty() || staging.is_unsigned();
-    if request.leftovers.is_none() && !deleted.is_empty() {
+    // Without its journal, the service has no record of a lost release, and can take no confirmation.
+    let is_confirmable =
+        !deleted.is_empty() && (!is_lost || confirm::is_known(client, &folder).await?);
+    if request.leftovers.is_none() && is_confirmable {
         purged.is_unconfirmed =
             is_unsigned || !confirm::waiting_cases(client, folder.release().0).await?.is_empty();
     }
-    if let Some(leftovers) = request.leftovers.as_ref().filter(|_| !deleted.is_empty()) {
+    if let Some(leftovers) = request.leftovers.as_ref().filter(|_| is_confirmable) {
         progress.check()?;
         staging.require_removable_marker()?;
         leftovers.warn_of_models(client, folder.release().0, &deleted, progress).await;
@@ -214,16 +220,18 @@ async fn delete_and_confirm(
     Ok(purged)
 }
 
+/// Whether a submission is withdrawn or erased.
+fn is_final(known: &Follower, id: Uuid) -> bool {
+    known.words().get(&id).is_some_and(|it| {
+        matches!(it.status, SubmissionStatus::Withdrawn | SubmissionStatus::Erased)
+    })
+}
+
 fn recalls(folder: &ReleaseFolder, known: &Follower, recalled: &[Uuid]) -> Recalls {
-    let is_final = |id: &Uuid| {
-        known.words().get(id).is_some_and(|it| {
-            matches!(it.status, SubmissionStatus::Withdrawn | SubmissionStatus::Erased)
-        })
-    };
     Recalls {
         release: folder.release().0,
         from_release: Recalled(recalled.iter().copied().collect()),
-        from_all: Recalled(recalled.iter().copied().filter(is_final).collect()),
+        from_all: Recalled(recalled.iter().copied().filter(|id| is_final(known, *id)).collect()),
     }
 }
 
@@ -263,72 +271,6 @@ fn verify_remainder(
         staged.unwrap_or_default()
     );
     Err(Error::NotVerified { report: Box::new(report), message })
-}
-
-async fn follow(
-    client: &Client,
-    folder: &ReleaseFolder,
-    state: Option<&Path>,
-) -> Result<Follower, Failure> {
-    let before = match state {
-        Some(path) => read_state(path, client)?,
-        None => empty_state(client)?,
-    };
-    let (mut known, mut trusted) = follow_log(client, before).await?;
-    // A cosigned checkpoint can still lag a download's.
-    for _ in 0..CHECKPOINT_RETRIES {
-        if known.size() >= taken_along_at(folder.path()) {
-            break;
-        }
-        tokio::time::sleep(CHECKPOINT_RETRY_DELAY).await;
-        (known, trusted) = follow_log(client, known).await?;
-    }
-    require_consistent(client, folder, &trusted).await?;
-    if let Some(path) = state {
-        save_state(path, &known)?;
-    }
-    Ok(known)
-}
-
-/// Requires that the log extends the release's checkpoint, so that a fork cannot cause a deletion.
-async fn require_consistent(
-    client: &Client,
-    folder: &ReleaseFolder,
-    now: &TrustedCheckpoint,
-) -> Result<(), Failure> {
-    let refused = |reason: &dyn std::fmt::Display| {
-        Failure::refused(format!(
-            "the log is inconsistent with the one that {} came from, so nothing was changed: \
-             {reason}",
-            folder.path().display()
-        ))
-    };
-    let then = client.pin()?.policy().evaluate(&folder.checkpoint()?);
-    let then = then.map_err(|error| match error {
-        TrustError::QuorumNotMet { .. } => Failure::refused(format!(
-            "{} was downloaded before the witnesses cosigned, so nothing was changed: {error}; \
-             export the release again, then rerun this command",
-            folder.path().display()
-        )),
-        error => refused(&error),
-    })?;
-    let (then, now) = (then.checkpoint(), now.checkpoint());
-    if client.pin()?.policy().lineage().is_lost(then.origin(), then.size().0.saturating_sub(1)) {
-        return Err(refused(
-            &"its download is among the entries that a restore lost; export the release into a \
-              new directory, delete this one, then rerun this command there",
-        ));
-    }
-    if now.size() < then.size() {
-        let (found, required) = (now.size(), then.size());
-        return Err(refused(&format_args!("it has {found} entries, but had {required}")));
-    }
-    let path = match now.size() == then.size() {
-        true => Vec::new(),
-        false => client.consistency(then.size().0, now.size().0).await?,
-    };
-    verify_consistency(then.size(), &then.root(), now.size(), &now.root(), &path)
-        .map_err(|error| refused(&error))
 }
 
 /// Saves the status statements that explain why members are unavailable.

@@ -34,7 +34,7 @@ pub(super) struct PurgePlan {
     pub(super) recalled: Vec<Affected>,
     /// To be preserved, but not used.
     pub(super) suspended: Vec<Affected>,
-    /// Cleared with other files; on disk, staged or deleted. [`Self::decide_superseded`] empties it.
+    /// Cleared with other files; on disk, staged or deleted. [`Self::decide_versions`] empties it.
     pub(super) superseded: Vec<Affected>,
     /// On disk and cleared again, as after a legal hold, possibly with other files.
     pub(super) cleared_again: Vec<Affected>,
@@ -55,14 +55,15 @@ async fn requested(client: &Client, release: Uuid) -> Result<BTreeSet<Uuid>, Fai
 }
 
 impl PurgePlan {
-    /// Old versions of cleared work are deleted, unless the service says to preserve them, which a status cannot express.
-    pub(super) async fn decide_superseded(
+    /// Old and recalled versions are deleted, unless the service says to preserve them, which a status cannot express.
+    /// Only a withdrawal or an erasure leaves no such exception.
+    pub(super) async fn decide_versions(
         &mut self,
         client: &Client,
         (program, version): (&str, &str),
-        is_cleared: impl Fn(Uuid) -> bool,
+        is_final: impl Fn(Uuid) -> bool,
     ) -> Result<(), Failure> {
-        self.superseded.extend(self.recalled.extract_if(.., |it| is_cleared(it.submission)));
+        self.superseded.extend(self.recalled.extract_if(.., |it| !is_final(it.submission)));
         if self.superseded.is_empty() {
             return Ok(());
         }
@@ -72,6 +73,26 @@ impl PurgePlan {
         self.suspended.sort_by_key(|it| it.submission);
         self.recalled.sort_by_key(|it| it.submission);
         Ok(())
+    }
+
+    /// The members that are cleared again, but with other files according to the service. They leave the list of tasks,
+    /// but are deleted only once an export has shown that.
+    pub(super) async fn replaced(
+        &self,
+        client: &Client,
+        (program, version): (&str, &str),
+    ) -> Result<Vec<Affected>, Failure> {
+        if self.cleared_again.is_empty() {
+            return Ok(Vec::new());
+        }
+        let mut unusable = BTreeSet::from_iter(client.superseded_members(program, version).await?);
+        unusable.extend(client.suspended_members(program, version).await?);
+        Ok(self
+            .cleared_again
+            .iter()
+            .copied()
+            .filter(|it| unusable.contains(&it.submission))
+            .collect())
     }
 
     /// A case may await the deletion of members since cleared with other files. Absent ones count as recalled. Returns

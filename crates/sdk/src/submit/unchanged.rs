@@ -2,12 +2,15 @@
 //! releases with the same files would then no longer verify as cleared.
 
 use attestry_client::{Client, failure::Failure};
-use attestry_proof::manifest::{FileRecord, Manifest};
+use attestry_proof::{
+    manifest::{FileRecord, Manifest},
+    payload::envelope::Envelope,
+};
 use uuid::Uuid;
 
 use super::files::{LocalFile, Side};
 
-/// The lists of a submission that have as many files and bytes as one of these sides.
+/// The current lists of a submission that have as many files and bytes as one of these sides.
 pub(super) async fn lists_like(
     client: &Client,
     submission: Uuid,
@@ -16,8 +19,14 @@ pub(super) async fn lists_like(
     let size = |files: &Vec<LocalFile>| (files.len() as u64, files.iter().map(|it| it.size).sum());
     let sizes: Vec<(u64, u64)> = sides.iter().map(size).collect();
     let mut lists = Vec::new();
+    // An earlier list may be in a recalled release.
+    let envelope =
+        client.get_signed::<Envelope>(&format!("/api/v1/submissions/{submission}/envelope")).await;
+    let current = Vec::from_iter(
+        envelope.into_iter().flat_map(|it| it.manifests).map(|it| it.commitment.to_string()),
+    );
     for stored in client.submission(submission).await?.manifests {
-        if sizes.contains(&(stored.files, stored.bytes)) {
+        if sizes.contains(&(stored.files, stored.bytes)) && current.contains(&stored.commitment) {
             let path = format!("/api/v1/submissions/{submission}/files/{}", stored.openings);
             // A replacement key may amend work that it may not read, and then makes a new list.
             let Ok(bytes) = client.get_signed_bytes(&path).await else { continue };

@@ -3,6 +3,7 @@
 //! Every new entry is checked against a trusted checkpoint. A service can therefore neither hide a withdrawal that it logged
 //! nor rewrite its history.
 
+mod deferred;
 #[doc(hidden)]
 pub mod follow;
 
@@ -100,31 +101,36 @@ pub async fn sync_and_report(
     let before = read_state(state, client)?;
     let from = before.size().0;
     let (known, trusted) = progress.cancellable(catch_up(client, before)).await?;
+    let deferred = progress
+        .cancellable(async { Ok(deferred::deferred_recalls(client, &known).await?) })
+        .await?;
+    let exact = |id: &Uuid, it: Disposition| {
+        if deferred.contains(id) { Disposition::Suspended } else { it }
+    };
+    let dispositions = |id: &Uuid| {
+        BTreeSet::from_iter(dispositions(&known, *id, purpose).into_iter().map(|it| exact(id, it)))
+    };
+    let recalls = |id: &Uuid| known.recalls(*id).filter(|_| !deferred.contains(id));
     let statuses = known.words();
     let change = |(id, status): (&Uuid, &Word)| {
         let with_purposes = |disposition| {
             let applies = |purpose: &Purpose| {
-                in_releases_for(&known, *id, *purpose).any(|it| it == disposition)
+                in_releases_for(&known, *id, *purpose).any(|it| exact(id, it) == disposition)
             };
             (disposition, Purpose::ALL.iter().copied().filter(applies).collect())
         };
-        let dispositions =
-            dispositions(&known, *id, purpose).into_iter().map(with_purposes).collect();
+        let dispositions = dispositions(id).into_iter().map(with_purposes).collect();
         (
             *id,
             StatusChange {
                 status: *status,
                 dispositions,
-                recalls: known.recalls(*id).map(<[_]>::to_vec).unwrap_or_default(),
+                recalls: recalls(id).map(<[_]>::to_vec).unwrap_or_default(),
             },
         )
     };
     let having = |disposition| {
-        statuses
-            .keys()
-            .copied()
-            .filter(|id| dispositions(&known, *id, purpose).contains(&disposition))
-            .collect()
+        statuses.keys().copied().filter(|id| dispositions(id).contains(&disposition)).collect()
     };
     let synced = Synced {
         from,
@@ -136,8 +142,7 @@ pub async fn sync_and_report(
         recalled_only_from: statuses
             .keys()
             .filter_map(|id| {
-                let recalls = known
-                    .recalls(*id)?
+                let recalls = recalls(id)?
                     .iter()
                     .filter(|it| purpose.is_none_or(|asked| asked == it.purpose));
                 Some((*id, Vec::from_iter(recalls.copied())))

@@ -103,7 +103,7 @@ impl ClearanceService {
         self.lists_any(record.id, said.body().commitment.0, &about.erased_files).await
     }
 
-    /// Whether the manifest with this commitment lists any of these files.
+    /// Whether the manifest with this commitment lists any of these files. That of a lost release may list any.
     pub(crate) async fn lists_any(
         &self,
         submission: Uuid,
@@ -111,7 +111,9 @@ impl ClearanceService {
         files: &BTreeSet<Hash>,
     ) -> Result<bool, ServiceError> {
         let stored = self.kernel.ledger.manifest(submission, commitment).await?;
-        let Some(stored) = stored else { return Ok(false) };
+        let Some(stored) = stored else {
+            return Ok(commitment == attestry_store::releases::lost::UNKNOWN_FILES);
+        };
         let list = self.intake.manifest_in_turn(submission, stored.openings).await?;
         Ok(list.files().iter().any(|file| files.contains(&file.sha256)))
     }

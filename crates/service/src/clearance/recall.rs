@@ -130,6 +130,36 @@ impl ClearanceService {
         Ok(Some(versions))
     }
 
+    /// Narrows a published disposition: a status that recalls one release also recalls the earlier ones for its purpose,
+    /// even if they never had the files that were taken down.
+    pub(crate) async fn exact_disposition(
+        &self,
+        published: Option<Disposition>,
+        submission: Uuid,
+        release: &ReleaseRecord,
+    ) -> Result<Option<Disposition>, ServiceError> {
+        let store = self.kernel.ledger.releases().recalls().and_then(|it| it.deferrals());
+        let (Some(Disposition::Recalled), Some(store)) = (published, store) else {
+            return Ok(published);
+        };
+        let record = self.kernel.ledger.submission(submission).await?;
+        let Some(record) = record.filter(|it| !it.withdrawn && !it.ordered) else {
+            return Ok(published);
+        };
+        let is_spared = store.is_spared((submission, release.id)).await?
+            && self
+                .kernel
+                .statements_about(submission)
+                .await?
+                .consented()
+                .contains(release.purpose);
+        Ok(attestry_lifecycle::narrowed(
+            published,
+            is_spared,
+            record.cleared.contains(release.purpose),
+        ))
+    }
+
     /// What the newest status of a member, which was `earlier` suspended or recalled, means for a release.
     pub(crate) async fn disposition_now(
         &self,

@@ -1,4 +1,5 @@
-//! Journals what a restore must not undo: withdrawals, legal holds, key changes, quarantines, amendments and downloads.
+//! Journals what a restore must not undo: withdrawals, legal holds, key changes, quarantines, amendments, downloads
+//! and the members of downloaded releases.
 //!
 //! A record is durable before its entry is committed, because from then on any node may acknowledge the entry. If the
 //! entry is refused, a second record says so. Payloads are encrypted as in the ledger, under keys that backups have.
@@ -9,7 +10,7 @@ use attestry_log::{
 };
 use attestry_proof::{
     hash::Hash,
-    payload::fields::{Digest, MatterId, SubmissionId},
+    payload::fields::{Digest, KeyId, MatterId, SubmissionId},
     size::LeafIndex,
 };
 use attestry_store::ledger::{Candidate, Effect, StoredPayload};
@@ -35,6 +36,13 @@ pub(crate) enum Safeguard {
     /// Submissions that a case quarantines from this entry on; none if the entry ends the quarantine. An entry
     /// that amends a submission or reverses its acceptance has that submission as its case: losing it suspends the work too.
     Quarantine { leaf: Digest, issued_at: i64, case: MatterId, submissions: Vec<SubmissionId> },
+    /// Some members of a release, by owner, from before its first download. `payload` is its statement's, in base64.
+    Released {
+        release: SubmissionId,
+        stated: Digest,
+        payload: String,
+        members: Vec<(KeyId, Vec<SubmissionId>)>,
+    },
     /// The entry of an earlier record was not logged.
     Refused { leaf: Digest },
     /// A restore applied all earlier records, and the log continued from this head under this origin.
@@ -61,7 +69,10 @@ impl Safeguard {
     pub(crate) const fn leaf(&self) -> Option<Hash> {
         match self {
             Self::Statement { leaf, .. } | Self::Quarantine { leaf, .. } => Some(leaf.0),
-            Self::Started { .. } | Self::Refused { .. } | Self::Restored { .. } => None,
+            Self::Started { .. }
+            | Self::Released { .. }
+            | Self::Refused { .. }
+            | Self::Restored { .. } => None,
         }
     }
 }

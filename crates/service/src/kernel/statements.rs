@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use attestry_lifecycle::Facts;
 use attestry_platform::limits::CUSTODY_EVENTS_MAX;
 use attestry_policy::{
     clauses::Day,
@@ -29,7 +30,7 @@ use attestry_proof::{
     },
     size::LeafIndex,
 };
-use attestry_store::ledger::PurposeSet;
+use attestry_store::ledger::{PurposeSet, SubmissionRecord};
 use uuid::Uuid;
 
 use super::Kernel;
@@ -281,6 +282,18 @@ impl StatementsAbout {
 }
 
 impl Kernel {
+    /// What the status of a submission is decided from.
+    pub(crate) async fn facts_of(&self, record: &SubmissionRecord) -> Result<Facts, ServiceError> {
+        let facts = record.facts();
+        // A withdrawal is later than the attestations, and leaves nothing cleared.
+        let may_have_none = facts.is_complete
+            && Some(record.said) > record.last_attested
+            && !(facts.is_cleared || facts.is_withdrawn || facts.is_ordered || facts.is_erased);
+        let has_no_purpose = may_have_none
+            && self.statements_about(record.id).await?.last_purpose_withdrawn().is_some();
+        Ok(Facts { has_no_purpose, ..facts })
+    }
+
     /// Reads every statement about a submission.
     pub(crate) async fn statements_about(
         &self,

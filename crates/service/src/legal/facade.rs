@@ -368,13 +368,19 @@ impl Service {
     ) -> BoxFuture<'a, Result<Logged, ServiceError>> {
         Box::pin(async move {
             let logged = self.identity.revoke(caller, thumbprint, reason, effective_at).await?;
+            let others = match reason {
+                RevocationReason::Misuse => {
+                    Box::pin(self.legal.revoke_other_keys(caller, thumbprint)).await
+                }
+                _ => Ok(()),
+            };
             // The key is revoked whatever happens here; a job finishes what fails.
             if reason == RevocationReason::Misuse
                 && let Err(error) = Box::pin(self.legal.follow_revocations()).await
             {
                 setback::note("work could not be suspended after a revocation", &error);
             }
-            Ok(logged)
+            others.map(|()| logged)
         })
     }
 

@@ -3,7 +3,10 @@
 //! It is an erasure like that of a submission, with the person's ID as its subject: ordered in the log, written to the
 //! journal, carried out by [`super::erase`], and carried out again when a restored backup brings something back.
 
-use std::collections::{BTreeSet, HashSet};
+use std::{
+    collections::{BTreeSet, HashSet},
+    sync::Arc,
+};
 
 use attestry_log::journal::JournalRecord;
 use attestry_proof::{
@@ -286,9 +289,8 @@ pub(crate) fn ordered_with(
 }
 
 impl LegalService {
-    /// Erases the name and address of whoever holds a key and what links keys to the person, in
-    /// every program: the caller must be allowed to in each. The keys stay valid; nothing is allowed
-    /// any more that asks who holds them. A party to a hold or an open case stays known. The erasure is logged and journalled.
+    /// Erases the name and address of a key's holder, and what links their keys, in every program in which the caller may.
+    /// The keys stay valid. A party to a hold or an open case stays known everywhere. The erasure is logged and journaled.
     ///
     /// # Errors
     /// [`ServiceError::UnknownKey`], [`ServiceError::Forbidden`], [`ServiceError::NotFound`],
@@ -298,23 +300,84 @@ impl LegalService {
         caller: &KeyRecord,
         key: Thumbprint,
     ) -> Result<(), ServiceError> {
-        let person = self.erasable_holder(caller, key).await?;
-        for key in self.kernel.ledger.people().keys_of(person).await?.iter().rev() {
-            let program = key.program.as_str();
-            if self.kernel.has_dual_control(program).await? {
+        let mut records = vec![self.erasable_holder(caller, key).await?];
+        for other in self.other_keys_within_reach(caller, key, Action::ForgetPerson).await? {
+            let record = self.erasable_holder(caller, other.key.thumbprint()).await?;
+            records.extend(Some(record).filter(|it| !records.contains(it)));
+        }
+        let (mut erased, mut waiting) = (BTreeSet::new(), BTreeSet::new());
+        // The named record comes last, so that a repeated request still finds the others by its address.
+        for person in records.into_iter().rev() {
+            let keys = self.kernel.ledger.people().keys_of(person).await?;
+            match self.request_if_controlled(caller, person, &keys).await? {
+                Some(program) => drop(waiting.insert(program)),
+                None => {
+                    self.erase_person(caller, person).await?;
+                    erased.extend(keys.into_iter().map(|key| key.program));
+                }
+            }
+        }
+        if waiting.is_empty() {
+            return Ok(());
+        }
+        let [erased, waiting] =
+            [erased, waiting].map(|programs| Vec::from_iter(programs).join(", "));
+        let done = if erased.is_empty() {
+            "nothing is erased yet".to_owned()
+        } else {
+            format!("erased only in {erased} so far")
+        };
+        let says = format!(
+            "{done}: {waiting} is under dual control, so two of its officers must sign the request, on the Approvals page or \
+             with `attestry approval sign`"
+        );
+        Err(self.identity.refused_by_dual_control(Action::ForgetPerson, says))
+    }
+
+    /// Asks two officers to erase a person if their program is under dual control, and returns that program.
+    async fn request_if_controlled(
+        &self,
+        caller: &KeyRecord,
+        person: Uuid,
+        keys: &[KeyRecord],
+    ) -> Result<Option<String>, ServiceError> {
+        for key in keys.iter().rev() {
+            if self.kernel.has_dual_control(&key.program).await? {
                 let (by, subject) =
                     (Requester::Member(caller.key.thumbprint()), key.key.thumbprint().to_string());
                 self.notifications
-                    .ask_officers(by, program, ApprovedAct::EraseIdentity, subject, Some(person))
+                    .ask_officers(
+                        by,
+                        &key.program,
+                        ApprovedAct::EraseIdentity,
+                        subject,
+                        Some(person),
+                    )
                     .await?;
-                let says = format!(
-                    "nothing is erased yet: {program} is under dual control, so two of its officers must sign the \
-                     request, on the Approvals page or with `attestry approval sign`"
-                );
-                return Err(self.identity.refused_by_dual_control(Action::ForgetPerson, says));
+                return Ok(Some(key.program.clone()));
             }
         }
-        self.erase_person(caller, person).await
+        Ok(None)
+    }
+
+    /// The newest key of each other record of a key's holder, where the caller may take this action on it.
+    pub(super) async fn other_keys_within_reach(
+        &self,
+        caller: &KeyRecord,
+        key: Thumbprint,
+        action: Action,
+    ) -> Result<Vec<Arc<KeyRecord>>, ServiceError> {
+        let mut keys = Vec::new();
+        for other in self.other_records(key).await?.iter().filter_map(|it| it.keys.last()) {
+            let other = self.kernel.key(*other).await?;
+            keys.extend(
+                self.kernel
+                    .authorize(Some(caller), action, Thing::Key(&other))
+                    .is_ok()
+                    .then_some(other),
+            );
+        }
+        Ok(keys)
     }
 
     /// The holder of a key, if the caller may erase them and nothing else prevents it.

@@ -1,7 +1,8 @@
 //! Events about drafts, derived from the log by a job, and delivered by feed and by webhook.
 
-use attestry_policy::words::State;
-use attestry_proof::size::LeafIndex;
+use attestry_lifecycle::Status;
+use attestry_policy::words::{State, Verdict};
+use attestry_proof::{cose::Subject, payload::Payload, size::LeafIndex};
 use attestry_store::{
     ledger::SubmissionRecord,
     portal::{AccountRecord, DraftStatus, Drafts, NewEvent, Portal, PortalDraft},
@@ -71,13 +72,13 @@ pub(super) fn status_of(draft: &PortalDraft, submission: Option<&SubmissionRecor
         return if is_erased { DraftStatus::Erased } else { DraftStatus::Waiting };
     };
     let was_cleared = [DraftStatus::Cleared, DraftStatus::Suspended].contains(&draft.reported);
-    match signed.state() {
-        State::Erased => DraftStatus::Erased,
-        _ if signed.withdrawn => DraftStatus::Withdrawn,
-        State::Cleared => DraftStatus::Cleared,
-        _ if signed.current_review().is_some_and(|review| !review.accepted) => {
-            DraftStatus::SentBack
-        }
+    let facts = signed.facts();
+    match facts.status() {
+        Status::Is(State::Erased) => DraftStatus::Erased,
+        Status::Is(State::Withdrawn) => DraftStatus::Withdrawn,
+        Status::Is(State::Cleared) => DraftStatus::Cleared,
+        // A portal does not learn of quarantines and holds.
+        _ if facts.review == Some(Verdict::SentBack) => DraftStatus::SentBack,
         _ if was_cleared => DraftStatus::Suspended,
         _ => DraftStatus::Submitted,
     }
@@ -157,13 +158,17 @@ impl PortalService {
         from: LeafIndex,
         last: &mut i64,
     ) -> Result<(), ServiceError> {
-        let (at, mut events) = (self.kernel.now(), Vec::new());
+        let (now, mut events) = (self.kernel.now(), Vec::new());
         for id in drafts {
             let Some(draft) = store.portal_draft(*id).await? else { continue };
             let steps = steps(&draft, self.kernel.ledger.submission(*id).await?.as_ref());
-            for pair in steps.windows(2) {
-                let (old, status) = (pair[0], pair[1]);
-                *last = (*last + 1).max(at * IDS_PER_SECOND);
+            let mut changes = Vec::from_iter(steps.windows(2).map(|pair| (pair[0], pair[1], now)));
+            if steps == [DraftStatus::Waiting] {
+                let erased = self.file_erased_at(&draft, from).await?;
+                changes.extend(erased.map(|at| (DraftStatus::Waiting, DraftStatus::Waiting, at)));
+            }
+            for (old, status, at) in changes {
+                *last = (*last + 1).max(now * IDS_PER_SECOND);
                 let external_id = self.external_id(draft.account, *id, &draft.external_id).await?;
                 let event = Event { id: *last, draft: *id, external_id, status, at };
                 let (about, to) = ((draft.account, "draft-event"), recipient(draft.account));
@@ -187,6 +192,28 @@ impl PortalService {
             store.add_events(&events, from).await?;
         }
         Ok(())
+    }
+
+    /// When a case last erased a file of a draft, if it did at a position or later.
+    async fn file_erased_at(
+        &self,
+        draft: &PortalDraft,
+        mut from: LeafIndex,
+    ) -> Result<Option<i64>, ServiceError> {
+        let (subject, mut erased) = (Subject::Submission(draft.vault_id), None);
+        loop {
+            let page = self.kernel.ledger.entries_about(subject, from, PAGE).await?;
+            let Some(last) = page.last() else { return Ok(erased) };
+            from = LeafIndex(last.index.0 + 1);
+            let indices = Vec::from_iter(page.iter().map(|entry| entry.index));
+            for (bytes, sealed) in
+                self.kernel.payloads_of(draft.vault_id, &indices).await?.into_iter().flatten()
+            {
+                if let Payload::Erased(record) = Payload::parse(&bytes, sealed)? {
+                    erased = Some(record.body().erased_at.unix_seconds());
+                }
+            }
+        }
     }
 
     /// A submission has only the anonymized copies, so the originals are not kept beside it. Returns whether some are

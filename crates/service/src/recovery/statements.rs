@@ -11,8 +11,9 @@ use attestry_proof::{
         fields::SubmissionId,
         hold::{Hold, HoldScope},
         key_event::{KeyEnrolled, KeyRotated},
-        withdrawal::{Scope, Withdrawal},
+        withdrawal::Withdrawal,
     },
+    size::LeafIndex,
 };
 use attestry_store::releases::uses::ConsumerChange;
 use attestry_store::{
@@ -23,7 +24,7 @@ use attestry_vault::open_payload;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use uuid::Uuid;
 
-use super::{Doubtful, Recovered};
+use super::{Doubtful, Recovered, releases::Journaled};
 use crate::{
     Service, ServiceError,
     kernel::{
@@ -32,7 +33,7 @@ use crate::{
     },
 };
 
-fn decode(text: &str) -> Result<Vec<u8>, ServiceError> {
+pub(super) fn decode(text: &str) -> Result<Vec<u8>, ServiceError> {
     STANDARD.decode(text).map_err(|error| ServiceError::Malformed {
         what: "journal of safeguards",
         reason: error.to_string(),
@@ -52,11 +53,14 @@ fn if_allowed<T>(judged: Result<T, ServiceError>) -> Result<Option<T>, ServiceEr
     }
 }
 
+/// The journal's records since the backup, the downloaded releases among them, and the size of the restored log.
+type Lost<'a> = (&'a [Safeguard], &'a BTreeMap<Uuid, Journaled<'a>>, LeafIndex);
+
 impl Service {
     /// Goes through the records in order. What cannot be logged again makes the work that it was about doubtful.
     pub(super) async fn restate(
         &self,
-        records: &[Safeguard],
+        lost @ (records, ..): Lost<'_>,
         recovered: &mut Recovered,
         doubtful: &mut Doubtful,
     ) -> Result<(), ServiceError> {
@@ -67,7 +71,7 @@ impl Service {
                 Safeguard::Statement { entry, payload, under, .. } => {
                     let statement = SignedStatement::parse_entry(&decode(entry)?)?;
                     let stored = (decode(payload)?, under.map(|id| id.0));
-                    self.restate_one(&statement, stored, recovered, doubtful).await?;
+                    self.restate_one((&statement, stored), lost, recovered, doubtful).await?;
                 }
                 Safeguard::Quarantine { leaf, issued_at, case, submissions } => {
                     let last = quarantines.entry(case.0).or_default();
@@ -89,8 +93,8 @@ impl Service {
 
     async fn restate_one(
         &self,
-        statement: &SignedStatement,
-        (stored, under): (Vec<u8>, Option<Uuid>),
+        (statement, (stored, under)): (&SignedStatement, (Vec<u8>, Option<Uuid>)),
+        (_, released, restored): Lost<'_>,
         recovered: &mut Recovered,
         doubtful: &mut Doubtful,
     ) -> Result<(), ServiceError> {
@@ -103,7 +107,11 @@ impl Service {
             None => stored,
             Some(id) => {
                 let is_gone = !is_own_id(id)
-                    && kernel.ledger.submission(id).await?.is_none_or(|it| it.ordered);
+                    && kernel
+                        .ledger
+                        .submission(id)
+                        .await?
+                        .is_none_or(|it| it.ordered || it.opened >= restored);
                 if is_gone {
                     return Ok(());
                 }
@@ -156,7 +164,9 @@ impl Service {
                 }
                 (judged, &mut recovered.holds)
             }
-            (Payload::Access(said), _) => (self.download(said.body()).await?, &mut events),
+            (Payload::Access(said), _) => {
+                (self.download(said.body(), released).await?, &mut events)
+            }
             (Payload::HoldRelease(said), _) => {
                 let judged = match signer {
                     Some(key) => {
@@ -205,13 +215,28 @@ impl Service {
     }
 
     /// Its recipient still has the copy, so later cases must reach them.
-    async fn download(&self, said: &Access) -> Result<Option<Judgement>, ServiceError> {
-        let release = self.kernel.ledger.uses().release_with(said.subject.0).await?;
-        let holder = if_allowed(self.identity.latest_key(said.by.0).await)?;
-        let (Some(_), Some(holder)) = (release, holder) else { return Ok(None) };
-        let change =
-            ConsumerChange::TookAlong { release: said.subject.0, holder: holder.key.thumbprint() };
-        Ok(Some((vec![], vec![Effect::Consumer(change)])))
+    async fn download(
+        &self,
+        said: &Access,
+        released: &BTreeMap<Uuid, Journaled<'_>>,
+    ) -> Result<Option<Judgement>, ServiceError> {
+        let Some(holder) = if_allowed(self.identity.latest_key(said.by.0).await)? else {
+            return Ok(None);
+        };
+        let (release, mut effects) = (said.subject.0, Vec::new());
+        if self.kernel.ledger.uses().release_with(release).await?.is_none() {
+            match released.get(&release) {
+                Some(lost) if self.prepare_lost_release(release, lost).await? => {
+                    effects.push(Effect::Release { release })
+                }
+                _ => return Ok(None),
+            }
+        }
+        effects.push(Effect::Consumer(ConsumerChange::TookAlong {
+            release,
+            holder: holder.key.thumbprint(),
+        }));
+        Ok(Some((vec![], effects)))
     }
 
     /// A replacement for a lost key is left out: its approvals are lost, and officers give them again.
@@ -256,17 +281,9 @@ impl Service {
         if signer.key.thumbprint() != owner && !is_heir {
             return Ok(None);
         }
-        let (purposes, notices) = match &said.scope {
-            Scope::Everything => (None, Vec::new()),
-            Scope::Purposes(purposes) => (
-                Some(purposes.iter().copied().collect()),
-                self.releases.notices_of_narrowing(submission, purposes).await?,
-            ),
-        };
         let owned =
             Precondition::SubmissionOf { submission, owner, program, may_be_withdrawn: true };
-        let effects = std::iter::once(Effect::Withdraw { submission, purposes }).chain(notices);
-        Ok(Some((vec![owned], effects.collect())))
+        Ok(Some((vec![owned], self.releases.effects_of_withdrawal(submission, &said.scope).await?)))
     }
 
     /// Unlike a new hold, it may name submissions and custodians that the restore lost.

@@ -16,7 +16,6 @@ use attestry_proof::{
         key_approval::KeyApproval,
         redaction_check::Originals,
         review::{Review, ReviewVerdict},
-        withdrawal::Scope,
     },
     release::{FactsAttachments, JointVerifier},
 };
@@ -29,7 +28,7 @@ use uuid::Uuid;
 use super::RegistrationService;
 use crate::{
     Rejection, ServiceError,
-    clearance::flags::require_read,
+    clearance::{flags::require_read, review::current_lists},
     kernel::{
         authorize::{Action, Thing},
         judgement::Judgement,
@@ -294,26 +293,18 @@ impl RegistrationService {
                 ServiceError::Malformed { what: "the attestation", reason: reason.into() }.into()
             );
         }
-        let effect = match payload {
-            Payload::Withdrawal(said) => Some(Effect::Withdraw {
-                submission,
-                purposes: match &said.body().scope {
-                    Scope::Everything => None,
-                    Scope::Purposes(purposes) => Some(purposes.iter().copied().collect()),
-                },
-            }),
-            _ => attested(payload).map(|kind| Effect::Attested { submission, kind }),
+        let effects = match payload {
+            Payload::Withdrawal(said) => {
+                Box::pin(self.releases.effects_of_withdrawal(submission, &said.body().scope))
+                    .await?
+            }
+            _ => {
+                Vec::from_iter(attested(payload).map(|kind| Effect::Attested { submission, kind }))
+            }
         };
         let program = key.program.clone();
         let owned =
             Precondition::SubmissionOf { submission, owner, program, may_be_withdrawn: withdrawal };
-        let mut effects = Vec::from_iter(effect);
-        if let Payload::Withdrawal(said) = payload
-            && let Scope::Purposes(purposes) = &said.body().scope
-        {
-            effects
-                .extend(Box::pin(self.releases.notices_of_narrowing(submission, purposes)).await?);
-        }
         Ok((vec![owned], effects))
     }
 
@@ -395,7 +386,8 @@ impl RegistrationService {
         let action = if accepted { Action::Review } else { Action::SendBack };
         let (record, owner) = self.kernel.submission_for(key, action, submission).await?;
         self.clearance.identity.require_other_mailbox(key, &owner, action).await?;
-        match require_read(submission, &self.kernel.statements_about(submission).await?, said) {
+        let about = self.kernel.statements_about(submission).await?;
+        match require_read(submission, &about, said) {
             // Its reviewer could not have read the statements.
             Err(ServiceError::ReviewOutdated { .. }) if record.held => {
                 return Err(ServiceError::Forbidden(Box::new(crate::kernel::authorize::Refusal {
@@ -406,6 +398,15 @@ impl RegistrationService {
                 })));
             }
             read => read?,
+        }
+        // A review page that was open during the erasure still shows the file.
+        for list in
+            current_lists(&about).into_iter().filter(|_| accepted && !about.erased_files.is_empty())
+        {
+            if self.clearance.lists_any(submission, list, &about.erased_files).await? {
+                let reason = "a file of this submission was erased, so it cannot be accepted; send it back for an amendment";
+                return Err(ServiceError::Malformed { what: "the review", reason: reason.into() });
+            }
         }
         let owner_valid = Precondition::Key { thumbprint: record.owner, version: owner.version };
         let nothing_since = Precondition::LastSaid { submission, at: record.said };

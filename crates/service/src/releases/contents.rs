@@ -105,27 +105,35 @@ impl ReleasesService {
         }
     }
 
-    /// The next suspended members of a release that the caller was shown, in ascending order; none at the end.
+    /// The next suspended members of a release that the caller was shown.
     pub(super) async fn suspended_members(
         &self,
         release: &ReleaseTold,
+        after: Option<Uuid>,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        self.restricted_members(release, Restriction::Suspended, after).await
+    }
+
+    /// The next members with a restriction, of a release that the caller was shown, in ascending order; none at the end.
+    pub(super) async fn restricted_members(
+        &self,
+        release: &ReleaseTold,
+        restriction: Restriction,
         mut after: Option<Uuid>,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        let mut suspended = Vec::new();
-        while suspended.is_empty() {
+        let mut found = Vec::new();
+        while found.is_empty() {
             let page = self.members_after(release.record.id, after, MEMBERS_PER_PAGE).await?;
             let Some(last) = page.last() else { break };
             after = Some(last.member.submission);
             for record in &page {
                 let id = record.member.submission;
-                if !record.current
-                    && self.disposition_of(id, release).await? == Restriction::Suspended
-                {
-                    suspended.push(id);
+                if !record.current && self.disposition_of(id, release).await? == restriction {
+                    found.push(id);
                 }
             }
         }
-        Ok(suspended)
+        Ok(found)
     }
 
     /// Whether any member of a release that the caller was shown may still be used.

@@ -112,7 +112,8 @@ impl ReleasesService {
             {
                 let told = self.tell_release(record).await?;
                 // The name says which submissions were asked for.
-                if told.said.purpose == new.purpose && told.said.name == named.name {
+                let is_same = told.said.purpose == new.purpose && told.said.name == named.name;
+                if is_same && !self.is_lost(told.record.id).await? {
                     return Ok((told, is_new));
                 }
                 return Err(ServiceError::VersionTaken { version: new.version.to_owned() });

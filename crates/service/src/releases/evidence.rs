@@ -97,6 +97,7 @@ impl ReleasesService {
     ) -> Result<Download, ServiceError> {
         let release = self.release(caller, program, version).await?;
         self.kernel.authorize(Some(caller), Action::DownloadRelease, Thing::Program(program))?;
+        self.require_logged(&release.record).await?;
         self.require_acceptance(caller, program).await?;
         self.kernel.vault.check_objects().await?;
         let note = after.map(|after| Line::new(&format!("members after {after}"))).transpose();
@@ -118,6 +119,7 @@ impl ReleasesService {
         let subject = Subject::Submission(release.record.id);
         let (id, holder) = (release.record.id, caller.key.thumbprint());
         let taken = Effect::Consumer(ConsumerChange::TookAlong { release: id, holder });
+        Box::pin(self.journal_members(&release)).await?;
         self.kernel.state_sealed(subject, &payload, (vec![], vec![taken])).await?;
         let snapshot = self.position_for(&release.record).await?;
         let by = caller.key.thumbprint();

@@ -84,6 +84,13 @@ delegate! {
     #[doc(hidden)]
     async fn suspended_members(&'a self, release: &'a ReleaseTold, after: Option<Uuid>) -> Result<Vec<Uuid>, ServiceError>;
     #[doc(hidden)]
+    async fn restricted_members(
+        &'a self,
+        release: &'a ReleaseTold,
+        restriction: Restriction,
+        after: Option<Uuid>,
+    ) -> Result<Vec<Uuid>, ServiceError>;
+    #[doc(hidden)]
     async fn restriction(
         &'a self,
         submission: Uuid,
@@ -205,5 +212,28 @@ impl Service {
         download: Download,
     ) -> impl Stream<Item = io::Result<Bytes>> + Send + 'static {
         Arc::clone(&self.releases).send_release(download)
+    }
+}
+
+impl Service {
+    /// What the status of a submission is decided from.
+    ///
+    /// # Errors
+    /// A failing store or vault.
+    #[doc(hidden)]
+    pub async fn facts_of(
+        &self,
+        record: &attestry_store::ledger::SubmissionRecord,
+    ) -> Result<attestry_lifecycle::Facts, ServiceError> {
+        Box::pin(self.kernel.facts_of(record)).await
+    }
+
+    /// Whether a restore lost a release.
+    ///
+    /// # Errors
+    /// A failing store.
+    #[doc(hidden)]
+    pub async fn is_release_lost(&self, release: Uuid) -> Result<bool, ServiceError> {
+        self.releases.is_lost(release).await
     }
 }

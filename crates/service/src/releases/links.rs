@@ -65,6 +65,7 @@ impl ReleasesService {
         }
         let release = self.release(caller, program, version).await?;
         self.kernel.authorize(Some(caller), Action::DownloadRelease, Thing::Program(program))?;
+        self.require_logged(&release.record).await?;
         self.require_acceptance(caller, program).await?;
         let (release, holder) = (release.record.id, caller.key.thumbprint());
         let expires_at = self.kernel.now() + i64::from(seconds);

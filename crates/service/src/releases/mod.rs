@@ -9,6 +9,7 @@ mod evidence;
 mod facade;
 pub(crate) mod facts;
 mod links;
+mod lost;
 mod misuse;
 mod narrowed;
 mod notify;
@@ -149,6 +150,7 @@ impl ReleasesService {
         release: &ReleaseTold,
         after: Option<Uuid>,
     ) -> Result<Vec<Member>, ServiceError> {
+        self.require_logged(&release.record).await?;
         let id = release.record.id;
         let members =
             self.kernel.ledger.releases().release_members(id, after, MEMBERS_PER_PAGE).await?;
@@ -171,8 +173,10 @@ impl ReleasesService {
 
     async fn tell_release(&self, record: ReleaseRecord) -> Result<ReleaseTold, ServiceError> {
         let unreadable = || no_release(&record.program, &record.version);
-        let stored = self.kernel.ledger.payload(record.index).await?;
-        let Some((_, StoredPayload::Public(bytes))) = stored else { return Err(unreadable()) };
+        let bytes = match self.kernel.ledger.payload(record.index).await? {
+            Some((_, StoredPayload::Public(bytes))) => bytes,
+            _ => self.lost_payload(record.id).await?.ok_or_else(unreadable)?,
+        };
         match Payload::parse(&bytes, false)? {
             Payload::Release(said) => Ok(ReleaseTold { said: said.body().clone(), record }),
             _ => Err(unreadable()),

@@ -2,7 +2,7 @@
 //! along for such a purpose is told, in the transaction of the withdrawal.
 
 use attestry_policy::letters::Occasion;
-use attestry_proof::payload::withdrawal::Purpose;
+use attestry_proof::payload::withdrawal::{Purpose, Scope};
 use attestry_store::{ledger::Effect, notifications::outbox::OutboxChange};
 use uuid::Uuid;
 
@@ -13,8 +13,24 @@ use crate::ServiceError;
 pub(super) const COPIES_MAX: u32 = 10_000;
 
 impl ReleasesService {
+    /// What a withdrawal does, when it is signed and when a restore logs it again.
+    pub(crate) async fn effects_of_withdrawal(
+        &self,
+        submission: Uuid,
+        scope: &Scope,
+    ) -> Result<Vec<Effect>, ServiceError> {
+        let Scope::Purposes(purposes) = scope else {
+            return Ok(vec![Effect::Withdraw { submission, purposes: None }]);
+        };
+        let withdraw =
+            Effect::Withdraw { submission, purposes: Some(purposes.iter().copied().collect()) };
+        Ok(std::iter::once(withdraw)
+            .chain(self.notices_of_narrowing(submission, purposes).await?)
+            .collect())
+    }
+
     /// The notices that go with such a withdrawal. One that cannot be written keeps nobody from withdrawing.
-    pub(crate) async fn notices_of_narrowing(
+    async fn notices_of_narrowing(
         &self,
         submission: Uuid,
         purposes: &[Purpose],

@@ -129,10 +129,7 @@ impl ReleasesService {
                 self.kernel.ledger.recipients().with_copies(*submission, COPIES_MAX).await?;
             copies.retain(|(release, _)| release.id == *release_id);
             let Some((release, _)) = copies.first() else { continue };
-            let now = self
-                .clearance
-                .disposition_now(*submission, release, Disposition::Suspended)
-                .await?;
+            let now = self.published_for(*submission, release).await?;
             let restriction = self.restriction_given(now, *submission, release).await?;
             // Otherwise the work has lost its clearance meanwhile, and its status tells the recipients.
             let is_held = self.is_deferred(restriction, *submission).await?;
@@ -152,6 +149,31 @@ impl ReleasesService {
         }
         *notified = changes;
         Ok(())
+    }
+
+    /// Tells the recipients of a release that a restore lost what to do with each member.
+    pub(crate) async fn notify_of_loss(
+        &self,
+        release: &ReleaseRecord,
+        members: &[Uuid],
+    ) -> Result<(), ServiceError> {
+        let Some(first) = members.first() else { return Ok(()) };
+        let mut copies = self.kernel.ledger.recipients().with_copies(*first, u32::MAX).await?;
+        copies.retain(|(of, _)| of.id == release.id);
+        let mut notices = Notices::new();
+        for submission in members.iter().copied() {
+            let published = self.published_for(submission, release).await?;
+            let restriction = self.restriction_given(published, submission, release).await?;
+            let change = Change {
+                restriction,
+                is_deferred: self.is_deferred(restriction, submission).await?,
+            };
+            for (_, recipient) in &copies {
+                let notice = notices.entry((release.id, *recipient, change));
+                notice.or_insert_with(|| (release.clone(), Vec::new())).1.push(submission);
+            }
+        }
+        Ok(self.kernel.ledger.outbox().queue(&self.write_notices(&notices).await?).await?)
     }
 
     async fn write_notices(&self, notices: &Notices) -> Result<Vec<NewMessage>, ServiceError> {
@@ -204,7 +226,8 @@ impl ReleasesService {
                 continue;
             }
             let restriction = self.restriction_given(change, submission, &release).await?;
-            if was.is_none() && restriction.is_none() {
+            let is_spared = is_recall && restriction == Some(Restriction::Suspended);
+            if was.is_none() && restriction.is_none() || is_spared && was.is_some() {
                 continue;
             }
             let change = Change {
@@ -322,8 +345,14 @@ impl ReleasesService {
             } else {
                 String::new()
             };
+            let loss = match self.is_lost(release.id).await? {
+                true => {
+                    "The service was restored from a backup that does not have this release, so none of it may be used.\n"
+                }
+                false => "",
+            };
             let body = format!(
-                "This is about submissions in a release that you downloaded from {}:\n\n{}\n\n{instructions}{request}\n\n\
+                "This is about submissions in a release that you downloaded from {}:\n\n{}\n\n{loss}{instructions}{request}\n\n\
                  See the full list on the page of the release:\n\n{}\n\n\
                  This e-mail was sent automatically to everyone who downloaded the release.\n",
                 self.kernel.log.origin(),

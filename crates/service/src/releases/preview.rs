@@ -162,7 +162,9 @@ impl ReleasesService {
         record: &SubmissionRecord,
         purpose: Purpose,
     ) -> Result<Exclusion, ServiceError> {
-        let Status::Is(state) = record.facts().status() else { return Ok(Exclusion::Restricted) };
+        let Status::Is(state) = self.kernel.facts_of(record).await?.status() else {
+            return Ok(Exclusion::Restricted);
+        };
         Ok(match state {
             State::Erased | State::Withdrawn => Exclusion::Removed,
             State::Quarantined => Exclusion::Restricted,

@@ -2,12 +2,15 @@
 
 pub use attestry_lifecycle::Restriction;
 use attestry_lifecycle::Version;
-use attestry_proof::{hash::Hash, payload::recall::Disposition};
+use attestry_proof::{hash::Hash, payload::recall::Disposition, size::LeafIndex};
 use attestry_store::releases::ReleaseRecord;
 use uuid::Uuid;
 
 use super::ReleasesService;
-use crate::{ServiceError, clearance::review::current_lists};
+use crate::{
+    ServiceError,
+    clearance::{recall::disposition_in, review::current_lists},
+};
 
 impl ReleasesService {
     /// The current restriction on a member of a release that the caller was shown.
@@ -16,11 +19,22 @@ impl ReleasesService {
         submission: Uuid,
         release: &ReleaseRecord,
     ) -> Result<Option<Restriction>, ServiceError> {
-        let now =
-            self.clearance.disposition_now(submission, release, Disposition::Suspended).await?;
-        let version = self.version_in(release, submission, now).await?;
+        let now = self.published_for(submission, release).await?;
         let is_held = self.kernel.destroyer().is_held(submission).await?;
-        Ok(attestry_lifecycle::restriction(now, version, is_held))
+        self.restriction_if(is_held, now, submission, release).await
+    }
+
+    /// What the newest status means for a member. One that was cleared only in a lost part of the log has none.
+    pub(super) async fn published_for(
+        &self,
+        submission: Uuid,
+        release: &ReleaseRecord,
+    ) -> Result<Option<Disposition>, ServiceError> {
+        let newest = self.clearance.status_before(submission, LeafIndex(u64::MAX)).await?;
+        Ok(match newest {
+            Some(status) => disposition_in(&status, release),
+            None => (!self.is_lost(release.id).await?).then_some(Disposition::Suspended),
+        })
     }
 
     /// Whether a legal hold defers a deletion. A hold covers every version, and one that only preserves may publish no
@@ -41,8 +55,19 @@ impl ReleasesService {
         submission: Uuid,
         release: &ReleaseRecord,
     ) -> Result<Option<Restriction>, ServiceError> {
-        let version = self.version_in(release, submission, published).await?;
-        Ok(attestry_lifecycle::restriction(published, version, false))
+        self.restriction_if(false, published, submission, release).await
+    }
+
+    async fn restriction_if(
+        &self,
+        is_held: bool,
+        published: Option<Disposition>,
+        submission: Uuid,
+        release: &ReleaseRecord,
+    ) -> Result<Option<Restriction>, ServiceError> {
+        let exact = self.clearance.exact_disposition(published, submission, release).await?;
+        let version = self.version_in(release, submission, exact).await?;
+        Ok(attestry_lifecycle::restriction(exact, version, is_held))
     }
 
     /// The version matters only if no disposition is published.
@@ -54,6 +79,9 @@ impl ReleasesService {
     ) -> Result<Version, ServiceError> {
         if published.is_some() {
             return Ok(Version::Current);
+        }
+        if self.is_lost(release.id).await? {
+            return Ok(Version::Lost);
         }
         let previous = submission.as_u128().checked_sub(1).map(Uuid::from_u128);
         let found = self.members_after(release.id, previous, 1).await?.pop();

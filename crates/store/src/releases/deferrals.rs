@@ -12,6 +12,9 @@ pub trait Deferrals: Send + Sync {
     /// A value that changes whenever a hold begins, ends or, if it only preserves, covers more.
     fn hold_changes(&self) -> Answer<'_, (i64, i64)>;
 
+    /// Whether every takedown of a submission concerns only files that this release does not have.
+    fn is_spared(&self, version: OldVersion) -> Answer<'_, bool>;
+
     /// The old versions that a hold covers now.
     fn held_versions(&self) -> Answer<'_, Vec<OldVersion>>;
 

@@ -7,6 +7,8 @@
 pub mod agreements;
 #[doc(hidden)]
 pub mod deferrals;
+#[doc(hidden)]
+pub mod lost;
 pub mod notices;
 #[doc(hidden)]
 pub mod overview;
@@ -79,6 +81,12 @@ pub trait Releases: Send + Sync {
     /// Suspensions and recalls. Without them only a full withdrawal or erasure recalls, and nobody is notified of a
     /// suspension.
     fn recalls(&self) -> Option<&dyn Recalls> {
+        None
+    }
+
+    /// With `None`, the default, a restore forgets the releases that it loses.
+    #[doc(hidden)]
+    fn lost(&self) -> Option<&dyn lost::LostReleases> {
         None
     }
 

@@ -1,12 +1,14 @@
 //! What changes together with an entry, in its transaction.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::LazyLock};
 
+use attestry_lifecycle::Event;
 use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
 use uuid::Uuid;
 
 use super::{
     append::upsert_rows,
+    changes,
     legal::{custodians, effects as legal, parties, retention},
     notifications::outbox,
     read::number,
@@ -159,13 +161,21 @@ impl<'a> Said<'a> {
 async fn note_owners(connection: &mut Connection, said: &[Said<'_>]) -> Result<(), StoreError> {
     const INTO: &str = "INSERT INTO submissions
         (id, owner, program, opened_index, said_index, attested, attested_index, kept_from) VALUES ";
-    const OTHERWISE: &str = " ON CONFLICT (id) DO UPDATE SET
+    const RECORDED: &str = " ON CONFLICT (id) DO UPDATE SET
         said_index = excluded.said_index, attested = submissions.attested | excluded.attested,
         attested_index = coalesce(excluded.attested_index, submissions.attested_index),
-        kept_from = iif(excluded.attested = 0, submissions.kept_from, excluded.kept_from),
-        cleared = iif(excluded.attested = 0, submissions.cleared, 0),
-        decision_due = iif(excluded.attested = 0, submissions.decision_due, 0)";
-    upsert_rows(connection, (INTO, OTHERWISE), 8, &Said::merged(said), |query, said| {
+        kept_from = iif(excluded.attested = 0, submissions.kept_from, excluded.kept_from)";
+    static OTHERWISE: LazyLock<String> = LazyLock::new(|| {
+        let if_attesting = |(column, value)| {
+            format!(", {column} = iif(excluded.attested = 0, submissions.{column}, {value})")
+        };
+        RECORDED.to_owned()
+            + &changes::assignments(Event::Attested)
+                .into_iter()
+                .map(if_attesting)
+                .collect::<String>()
+    });
+    upsert_rows(connection, (INTO, OTHERWISE.as_str()), 8, &Said::merged(said), |query, said| {
         query
             .bind(said.submission.as_bytes().as_slice())
             .bind(said.owner.0.as_bytes().as_slice())
@@ -204,12 +214,12 @@ async fn apply_one(
         Effect::Attested { .. } => None,
         Effect::Cleared { .. } => {
             releases::note_clearance(connection, leaf, effect).await?;
-            submission_change(index, effect)
+            changes::update(index, effect)
         }
         Effect::Reviewed { .. }
         | Effect::Scanned { .. }
         | Effect::Published { .. }
-        | Effect::Withdraw { .. } => submission_change(index, effect),
+        | Effect::Withdraw { .. } => changes::update(index, effect),
         Effect::Release { release } => {
             return releases::publish(connection, (index, leaf), *release).await;
         }
@@ -333,48 +343,4 @@ async fn hand_over(
     }
     replace_key(connection, &HOLDERS, from, to).await?;
     replace_key(connection, &OWNERS, from, to).await
-}
-
-fn submission_change(index: LeafIndex, effect: &Effect) -> Option<Query> {
-    Some(match effect {
-        Effect::Reviewed { submission, accepted, reviewer } => db::query(
-            "UPDATE submissions SET review_index = ?1, said_index = ?1, review_accepted = ?2, reviewer = ?3,
-                 cleared = 0, decision_due = ?2 WHERE id = ?4",
-        )
-        .bind(number(index.0))
-        .bind(*accepted)
-        .bind(hash(&reviewer.0))
-        .bind(submission.as_bytes().as_slice()),
-        Effect::Scanned { submission } => db::query(
-            "UPDATE submissions SET scan_index = ?1, decision_due = iif(withdrawn = 0 AND
-                 (cleared <> 0 OR (review_accepted = 1 AND review_index > attested_index)), 1, decision_due)
-             WHERE id = ?2",
-        )
-        .bind(number(index.0))
-        .bind(submission.as_bytes().as_slice()),
-        Effect::Cleared { submission, purposes, granted, .. } => db::query(
-            "UPDATE submissions SET cleared = iif(?1 = 1, cleared | ?2, cleared & ~?2)
-             WHERE id = ?3 AND withdrawn = 0",
-        )
-        .bind(*granted)
-        .bind(purposes.bits())
-        .bind(submission.as_bytes().as_slice()),
-        Effect::Published { submission, word } => {
-            db::query("UPDATE submissions SET published = ?, published_purposes = ? WHERE id = ?")
-                .bind(word.status.as_str())
-                .bind(word.purposes.bits())
-                .bind(submission.as_bytes().as_slice())
-        }
-        Effect::Withdraw { submission, purposes: None } => {
-            // Any withdrawal may request erasure; the service reads it and decides whether it needs a case.
-            db::query("UPDATE submissions SET case_due = 1, withdrawn = 1, cleared = 0, decision_due = 0 WHERE id = ?")
-                .bind(submission.as_bytes().as_slice())
-        }
-        Effect::Withdraw { submission, purposes: Some(purposes) } => {
-            db::query("UPDATE submissions SET case_due = 1, cleared = cleared & ~? WHERE id = ?")
-                .bind(purposes.bits())
-                .bind(submission.as_bytes().as_slice())
-        }
-        _ => return None,
-    })
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod append;
 pub(crate) mod audit;
+mod changes;
 mod clearance;
 mod confidential;
 mod effects;

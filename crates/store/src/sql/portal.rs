@@ -256,7 +256,11 @@ impl Portal for SqlLedger {
     }
 
     fn add_events<'a>(&'a self, events: &'a [NewEvent], from: LeafIndex) -> Answer<'a, ()> {
-        const CHANGE: &str = "UPDATE portal_drafts SET status = ? WHERE id = ? AND status = ?";
+        // An event that repeats the status is recorded once for its time.
+        const CHANGE: &str =
+            "UPDATE portal_drafts SET status = ?1 WHERE id = ?2 AND status = ?3 AND (status <> ?1
+             OR NOT EXISTS (SELECT 1 FROM portal_events
+                 WHERE portal_events.account = portal_drafts.account AND draft = ?2 AND at >= ?4))";
         const ADD: &str = "INSERT INTO portal_events (id, account, draft, status, at, from_index)
              SELECT ?, account, id, status, ?, ? FROM portal_drafts WHERE id = ?";
         async move {
@@ -264,7 +268,7 @@ impl Portal for SqlLedger {
             for NewEvent { id, draft, change: (old, new), at, call } in events {
                 let change =
                     db::query(CHANGE).bind(new.as_str()).bind(bytes(*draft)).bind(old.as_str());
-                if change.execute(&mut *transaction).await?.rows_affected() == 0 {
+                if change.bind(*at).execute(&mut *transaction).await?.rows_affected() == 0 {
                     continue;
                 }
                 let add = db::query(ADD).bind(*id).bind(*at).bind(number(from.0));

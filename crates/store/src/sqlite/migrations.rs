@@ -61,6 +61,7 @@ pub(crate) fn ledger() -> Migrator {
         "0041_status_counts",
         "0042_format_version",
         "0043_case_scope",
+        "0044_lost_releases",
     )
 }
 

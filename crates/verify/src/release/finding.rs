@@ -94,7 +94,7 @@ pub enum ReleaseFault {
         submission: Uuid,
     },
     /// A member may not be used any more, and its files are here.
-    #[error("{submission} is {} since entry {index}: {}", disposition(*status), disposition(*status).instruction())]
+    #[error("{submission} is {} since entry {index}: {}", disposition(*status), instruction(*status))]
     NotCurrent {
         /// The submission.
         submission: Uuid,
@@ -222,6 +222,16 @@ const fn disposition(status: SubmissionStatus) -> Disposition {
     match status {
         SubmissionStatus::Withdrawn | SubmissionStatus::Erased => Disposition::Recalled,
         _ => Disposition::Suspended,
+    }
+}
+
+/// The log does not show a hold that only preserves, or which earlier releases a takedown spares.
+const fn instruction(status: SubmissionStatus) -> &'static str {
+    match disposition(status) {
+        Disposition::Recalled => {
+            "delete your copies with `attestry purge`, which keeps any that must be preserved"
+        }
+        Disposition::Suspended => Disposition::Suspended.instruction(),
     }
 }
 

@@ -214,8 +214,8 @@ impl ReleaseFolder {
     ) -> Result<(), StatusError> {
         let (own, tally) = (self.own(verdicts), Tally::default());
         match the_release(&own, None, &tally) {
-            Some(Stated { index, leaf, .. }) if tally.is_clean() => {
-                status::require_release(followed, (index, leaf))
+            Some(Stated { origin, index, leaf, .. }) if tally.is_clean() => {
+                status::require_release(followed, (origin, index, leaf))
             }
             // It fails anyway, for a reason of its own.
             _ => Ok(()),
@@ -234,6 +234,8 @@ impl ReleaseFolder {
 /// What the statement of a release says, and where it is in the log.
 struct Stated<'v> {
     release: &'v Release,
+    /// The log that it was made in.
+    origin: &'v str,
     index: LeafIndex,
     leaf: Hash,
     /// Size of the checkpoint that proves it.
@@ -276,7 +278,8 @@ fn the_release<'v>(
     // A statement whose payload was read has a leaf.
     let leaf = verdict.described.as_ref()?.leaf;
     let proven_at = verdict.finding.position().map_or(TreeSize(0), |position| position.size);
-    Some(Stated { release, index, leaf, proven_at })
+    let origin = &verdict.described.as_ref()?.header.audience;
+    Some(Stated { release, origin, index, leaf, proven_at })
 }
 
 /// Whether the key behind a statement had ended before it.

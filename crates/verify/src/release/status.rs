@@ -28,7 +28,8 @@ pub enum StatusError {
     /// It has something else where the release was made.
     #[error(
         "the synced log {origin:?} does not have this release at entry {index}: the release is \
-         from another log, or from another history of this one"
+         from another log, or from another history of this one. If a restore lost it, it is recalled: run \
+         `attestry purge`"
     )]
     OtherHistory {
         /// Name of the log that was followed.
@@ -67,10 +68,10 @@ pub(crate) fn read_status(
 /// The log that was followed is the one that made the release, and made it by then.
 pub(super) fn require_release(
     followed: &Follower,
-    (index, leaf): (LeafIndex, Hash),
+    (origin, index, leaf): (&str, LeafIndex, Hash),
 ) -> Result<(), StatusError> {
     let found = followed.size();
-    if index.0 >= found.0 {
+    if index.0 >= found.0 && !followed.lineage().is_lost(origin, index.0) {
         return Err(StatusError::Older { found, required: TreeSize(index.0 + 1) });
     }
     match followed.has_release(index, leaf) {

@@ -114,7 +114,7 @@ async fn row(
             Err(ServiceError::Forbidden(_) | ServiceError::Busy) => false,
             obstacles => obstacles?.blocks(),
         };
-    let state = own_status(record, is_blocked);
+    let state = own_status(app, record, is_blocked).await?;
     let must_preserve = app.service.must_preserve(key, record.id).await?;
     let (next, action) = match state {
         _ if is_blocked => ("next-blocked", Some(("next-see-why", "#flags"))),
@@ -148,11 +148,15 @@ async fn has_responded(app: &AppState, key: &KeyRecord, record: &SubmissionRecor
 }
 
 /// The status that the contractor sees: a flag that only they can correct counts before the review.
-pub(super) fn own_status(record: &SubmissionRecord, has_blocking_flag: bool) -> &'static str {
-    match record.state() {
-        Status::Attested | Status::Reviewed if has_blocking_flag && !record.held => "uncleared",
-        _ => status(record),
-    }
+pub(super) async fn own_status(
+    app: &AppState,
+    record: &SubmissionRecord,
+    has_blocking_flag: bool,
+) -> Result<&'static str, Problem> {
+    Ok(match status(app, record).await? {
+        "attested" | "reviewed" if has_blocking_flag => "uncleared",
+        status => status,
+    })
 }
 
 /// Whether there is consent left to withdraw.

@@ -223,7 +223,11 @@ pub(crate) async fn show(
         pack_for: stated.purpose.filter(|_| exports).map(AccessPurpose::as_str),
         older: older.map(|first| first.index.0),
         purpose: stated.purpose.map(AccessPurpose::as_str),
-        state: if is_own { own_status(&record, obstacles.blocks()) } else { status(&record) },
+        state: if is_own {
+            own_status(&app, &record, obstacles.blocks()).await?
+        } else {
+            status(&app, &record).await?
+        },
         obstacles,
         failed: app.service.failed_files_for(&caller.key, id).await?,
         needs_new_scan: reads && app.service.needs_new_scan(&record).await?,
@@ -252,8 +256,11 @@ pub(crate) async fn reread(
 }
 
 /// The status that pages show.
-pub(crate) fn status(record: &SubmissionRecord) -> &'static str {
-    record.facts().status().as_str()
+pub(crate) async fn status(
+    app: &AppState,
+    record: &SubmissionRecord,
+) -> Result<&'static str, Problem> {
+    Ok(app.service.facts_of(record).await?.status().as_str())
 }
 
 /// What it consists of, with the files of those lists that the reader can open.

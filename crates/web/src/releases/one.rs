@@ -61,6 +61,8 @@ struct ReleasePage<'a> {
     is_due: bool,
     may_state: bool,
     fits_zip: bool,
+    /// Whether a restore lost it.
+    is_lost: bool,
     /// Log index of the reader's receipt.
     receipt: Option<u64>,
     contents: Contents,
@@ -117,7 +119,8 @@ pub(super) async fn show(
     }
     let ids: Vec<Uuid> = taken_back.iter().map(|(it, _)| it.said.subject.0).collect();
     let names = SubmissionNames::load(&app, &f, &ids).await?;
-    let files = app.service.size_of_release(&release).await?;
+    let is_lost = app.service.is_release_lost(record.id).await?;
+    let files = app.service.size_of_release(&release).await?.filter(|_| !is_lost);
     let deliveries = app.service.deliveries(key).await?;
     let delivery = deliveries.iter().find(|it| it.release.id == record.id);
     Ok(f.show(&ReleasePage {
@@ -134,7 +137,8 @@ pub(super) async fn show(
         judged_at: said.judged_at,
         index: record.index.0,
         commitment: said.commitment.to_string(),
-        may_download: may(Action::DownloadRelease),
+        is_lost,
+        may_download: may(Action::DownloadRelease) && !is_lost,
         is_due: agreement::told(&app, key).await?.is_some_and(|told| told.is_due),
         may_state: may(Action::StateUse),
         fits_zip: files.is_some_and(|(files, _)| fits_zip(said.count, files)),

@@ -141,10 +141,11 @@ async fn show(
     let id = submission_id(&id)?;
     let (record, _) = app.service.submission_for(&caller.key, Action::ReadSubmission, id).await?;
     let manifests = app.service.ledger().manifests_of(id).await.map_err(ServiceError::from)?;
+    let facts = app.service.facts_of(&record).await?;
     Ok(Json(SubmissionShown {
         submission: info(&record, &manifests),
-        status: record.facts().status().as_str().to_owned(),
-        further_statuses: record.facts().further_statuses().map(|it| it.as_str().into()).collect(),
+        status: facts.status().as_str().to_owned(),
+        further_statuses: facts.further_statuses().map(|it| it.as_str().into()).collect(),
     }))
 }
 

@@ -12,6 +12,7 @@ use attestry_api::{
     releases::{ReleaseInfo, ReleaseRequest},
 };
 use attestry_proof::{payload::withdrawal::Purpose, release::Member};
+use attestry_service::releases::restriction::Restriction;
 use attestry_service::releases::{Begun, NewRelease, ReleaseTold};
 use attestry_store::ledger::KeyRecord;
 use axum::{
@@ -163,6 +164,8 @@ async fn members(
     caller: Caller,
 ) -> Result<Response, Problem> {
     let release = app.service.release(&caller.key, &program, &version).await?;
+    // A refusal cannot follow the start of the response.
+    app.service.members_of_release(&release, Some(Uuid::max())).await?;
     let service = Arc::clone(&app.service);
     let pages = futures_util::stream::try_unfold(None, move |after: Option<Uuid>| {
         let (service, release) = (Arc::clone(&service), release.clone());
@@ -187,7 +190,7 @@ struct Page {
 /// superseded versions that may not be deleted yet, which the log does not show.
 #[utoipa::path(
     get, path = "/api/v1/programs/{name}/releases/{version}/suspended", operation_id = "suspended_members", tag = "Releases",
-    params(("name" = String, Path, description = "Program"), ("version" = String, Path, description = "Version"), Page),
+    params(("name" = String, Path, description = "Program"), ("version" = String, Path, description = "Version"), Page, Instead),
     responses(
         (status = 200, body = Vec<String>, description = "A page of submission IDs in ascending order; empty after the last"),
         (status = 401, body = Problem, description = "Missing or invalid token"),
@@ -200,10 +203,20 @@ async fn suspended(
     State(app): App,
     Path((program, version)): Path<(String, String)>,
     Query(page): Query<Page>,
+    Query(instead): Query<Instead>,
     caller: Caller,
 ) -> Result<Json<Vec<Uuid>>, Problem> {
     let release = app.service.release(&caller.key, &program, &version).await?;
-    Ok(Json(app.service.suspended_members(&release, page.after).await?))
+    let restriction =
+        if instead.superseded { Restriction::Superseded } else { Restriction::Suspended };
+    Ok(Json(app.service.restricted_members(&release, restriction, page.after).await?))
+}
+
+#[derive(Deserialize, IntoParams)]
+struct Instead {
+    /// List the superseded members instead, whose copies must be deleted.
+    #[serde(default)]
+    superseded: bool,
 }
 
 #[derive(Deserialize, IntoParams)]

@@ -66,7 +66,7 @@ impl From<ContentSearched> for ContentSearchAnswer {
             reason: it.file.failure.to_string(),
         };
         let status = |Found(record): &Found| {
-            let status = record.facts().status().as_str();
+            let status = searched.statuses.get(&record.id)?.as_str();
             (status != record.state().as_str()).then(|| (record.id, status.to_owned()))
         };
         let statuses = searched.searched.found.iter().filter_map(status).collect();

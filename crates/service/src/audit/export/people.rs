@@ -98,6 +98,8 @@ impl AuditService {
                 let before = submission.as_u128().checked_sub(1).map(Uuid::from_u128);
                 let members = self.kernel.ledger.releases().release_members(release.id, before, 1);
                 let member = members.await?.pop().map(|it| it.member);
+                let member =
+                    member.filter(|it| it.request != attestry_store::releases::lost::UNKNOWN_FILES);
                 releases.push(Released {
                     delivered: member.map(|member| [member.request, member.deliverable]),
                     version: release.version,

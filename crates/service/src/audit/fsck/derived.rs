@@ -189,6 +189,11 @@ impl Check<'_> {
 
     async fn submission(&mut self, row: &RawSubmission, facts: &Facts) -> Result<(), StoreError> {
         let place = || Place::bytes("submissions", &row.id);
+        // A restore opens the record of lost work with a status, and only the journal knows its owner.
+        let is_lost = row.first.as_ref().is_some_and(|(first, issuer)| {
+            let issuer = Hash::from_slice(issuer).map(Thumbprint);
+            facts.is_after_restore(*first) && issuer.is_some_and(|key| facts.is_service(key))
+        });
         match &row.first {
             None => self.findings.report(place(), "there is no entry about it"),
             Some((first, issuer)) => {
@@ -199,13 +204,18 @@ impl Check<'_> {
                     );
                     self.findings.report(place(), problem);
                 }
-                for problem in owner_problems(row, *first, issuer, facts) {
+                for problem in
+                    owner_problems(row, *first, issuer, facts).into_iter().filter(|_| !is_lost)
+                {
                     self.findings.report(place(), problem);
                 }
             }
         }
         let Ok(id) = Uuid::from_slice(&row.id) else { return Ok(()) };
-        if let Some(standing) = self.standing(id).await? {
+        if let Some(mut standing) = self.standing(id).await? {
+            if is_lost {
+                standing.opened_by_service(row.opened);
+            }
             for problem in standing.problems(&row.standing) {
                 self.findings.report(place(), problem);
             }

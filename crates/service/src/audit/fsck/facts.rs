@@ -95,6 +95,8 @@ pub(super) struct Facts {
     pub releases: BTreeMap<Uuid, KnownRelease>,
     /// Positions at which something is said about the use of releases, and the table that has it.
     pub consumers: BTreeMap<u64, &'static str>,
+    /// The position of the first succession.
+    restored: Option<u64>,
     /// Entries whose payload is not there, and what they are about.
     pub missing: Vec<(u64, Subject)>,
 }
@@ -139,6 +141,7 @@ impl Facts {
             counter_notices: HashMap::new(),
             releases: BTreeMap::new(),
             consumers: BTreeMap::new(),
+            restored: None,
             missing: Vec::new(),
         }
     }
@@ -156,8 +159,14 @@ impl Facts {
             .copied()
     }
 
+    /// Whether a restore may have logged the entry at this position.
+    pub fn is_after_restore(&self, index: i64) -> bool {
+        self.restored.zip(u64::try_from(index).ok()).is_some_and(|(at, index)| at < index)
+    }
+
     /// Takes the keys that a succession brings, before its own signature is checked.
     pub fn replace_keys(&mut self, succession: &attestry_proof::payload::succession::Succession) {
+        self.restored.get_or_insert(succession.size);
         let (Some(keys), Ok([_, note])) = (succession.new_keys(), succession.verify()) else {
             return;
         };

@@ -8,6 +8,7 @@ use attestry_proof::{
 use attestry_store::{
     audit::{Place, RawMember, RawRelease},
     ledger::{PurposeSet, StoreError},
+    releases::lost::UNKNOWN_FILES,
 };
 use uuid::Uuid;
 
@@ -66,8 +67,12 @@ impl Check<'_> {
             for row in page {
                 let id = Uuid::from_slice(&row.id).unwrap_or_default();
                 let Some(known) = missing.remove(&id) else {
-                    let problem = "no statement created this release";
-                    self.findings.report(Place::bytes("releases", &row.id), problem);
+                    if self.is_lost_release(id, row.index, facts).await? {
+                        self.taken_along(id, facts).await?;
+                    } else {
+                        let problem = "no statement created this release";
+                        self.findings.report(Place::bytes("releases", &row.id), problem);
+                    }
                     continue;
                 };
                 for problem in known.problems(&row) {
@@ -86,6 +91,20 @@ impl Check<'_> {
             self.findings.report(Place::row("releases", id), problem);
         }
         Ok(())
+    }
+
+    /// Whether the log begins its record of a release with a download that a restore logged again.
+    async fn is_lost_release(
+        &self,
+        id: Uuid,
+        index: i64,
+        facts: &Facts,
+    ) -> Result<bool, StoreError> {
+        let ledger = self.subject.ledger;
+        let members = ledger.members(id, &[], 1).await?;
+        Ok(facts.is_after_restore(index)
+            && ledger.entries_about(id, -1, 1).await? == [index]
+            && members.iter().filter_map(member_of).any(|it| it.request == UNKNOWN_FILES))
     }
 
     /// Why the members are not those that the release commits to.

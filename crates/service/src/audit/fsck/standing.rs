@@ -79,6 +79,11 @@ impl Standing {
         }
     }
 
+    /// Takes into account that no person made the first statement.
+    pub fn opened_by_service(&mut self, index: i64) {
+        self.said = self.said.max(index);
+    }
+
     /// Takes the next statement that is in a typed record.
     pub fn take_recorded(&mut self, payload: &Payload) {
         match payload {

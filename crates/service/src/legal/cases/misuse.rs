@@ -1,15 +1,21 @@
 //! A key that is revoked for misuse puts its holder's work in doubt. A case in each program suspends it until an officer
 //! decides.
 
+use std::collections::HashSet;
+
 use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
-    payload::{Payload, key_event::RevocationReason},
+    payload::{Payload, case::CaseState, key_event::RevocationReason},
 };
-use attestry_store::legal::persons::Persons;
+use attestry_store::{
+    ledger::KeyRecord,
+    legal::persons::{Dispute, Persons},
+};
+use uuid::Uuid;
 
 use super::suspension::{FALLBACK_GROUND, derived_id};
-use crate::{ServiceError, legal::LegalService};
+use crate::{ServiceError, kernel::authorize::Action, legal::LegalService};
 
 const GROUND: &str = "misuse";
 /// Revocations in one query.
@@ -33,6 +39,55 @@ impl LegalService {
         Ok(())
     }
 
+    /// Revokes the holder's other keys for misuse too, in the programs in which the caller may.
+    pub(in crate::legal) async fn revoke_other_keys(
+        &self,
+        caller: &KeyRecord,
+        key: Thumbprint,
+    ) -> Result<(), ServiceError> {
+        if !self.identity.has_proven_address(key).await? {
+            return Ok(());
+        }
+        let mut failures = Vec::new();
+        for other in self.other_keys_within_reach(caller, key, Action::RevokeKey).await? {
+            let id = other.key.thumbprint();
+            if other.revoked.is_none()
+                && other.key != caller.key
+                && let Err(error) =
+                    self.identity.revoke(caller, id, RevocationReason::Misuse, None).await
+            {
+                failures.push(format!("{id} in {}: {error}", other.program));
+            }
+        }
+        if failures.is_empty() {
+            return Ok(());
+        }
+        let reason = format!(
+            "the key was revoked, but these keys of the same person are still valid: {}",
+            failures.join("; ")
+        );
+        Err(ServiceError::Malformed { what: "the revocation", reason })
+    }
+
+    /// A holder's work that an undecided case for misuse already suspends.
+    async fn suspended_for_misuse(
+        &self,
+        store: &dyn Persons,
+        holder: Thumbprint,
+    ) -> Result<HashSet<Uuid>, ServiceError> {
+        let mut work = HashSet::new();
+        for dispute in store.disputes_of(holder).await? {
+            let Dispute::Case(case) = dispute else { continue };
+            let record = self.kernel.case_record(case).await?;
+            if record.ground == GROUND
+                && matches!(record.state, CaseState::Received | CaseState::Acknowledged)
+            {
+                work.extend(self.concerned_by(case).await?.iter().map(|it| it.submission));
+            }
+        }
+        Ok(work)
+    }
+
     async fn suspend_if_misused(
         &self,
         store: &dyn Persons,
@@ -50,7 +105,7 @@ impl LegalService {
         let ground = if rules.ground(GROUND).is_some() { GROUND } else { FALLBACK_GROUND };
         let mut holders = vec![(record.program.clone(), key)];
         if self.identity.has_proven_address(key).await? {
-            for other in self.in_other_programs(key).await?.iter().filter_map(|it| it.keys.last()) {
+            for other in self.other_records(key).await?.iter().filter_map(|it| it.keys.last()) {
                 holders.push((self.kernel.key(*other).await?.program.clone(), *other));
             }
         }
@@ -58,14 +113,22 @@ impl LegalService {
         for (program, holder) in holders {
             let mut work = Vec::new();
             let mut all = store.work_of(holder, Some(&program), u32::MAX).await?;
+            let suspended = self.suspended_for_misuse(store, holder).await?;
+            all.retain(|id| !suspended.contains(id));
             all.sort_unstable();
             for page in all.chunks(PAGE as usize) {
                 let records = self.kernel.ledger.people().submissions_among(page).await?;
                 work.extend(records.iter().filter(|it| !it.withdrawn).map(|it| it.id));
             }
+            let own_key = match self.kernel.key(holder).await?.revoked {
+                None => format!(
+                    " Their key {holder} is still valid, so they can submit new work unless an administrator revokes it."
+                ),
+                Some(_) => String::new(),
+            };
             let notice = format!(
                 "The key {key} was revoked for misuse at entry {at}, so all of its holder's work in this \
-                 program is suspended. To recall or erase the work, uphold this case. To release all \
+                 program is suspended.{own_key} To recall or erase the work, uphold this case. To release all \
                  of it, reject the case and close it. To release a part, take a step with a list of what \
                  stays suspended."
             );

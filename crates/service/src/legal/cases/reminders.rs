@@ -157,7 +157,9 @@ impl LegalService {
             events.push(Event { kind: Kind::Approval, id, detail: String::new() });
         }
         for clock in &case.clocks {
-            if clock.due - now <= NEAR.min((clock.due - clock.started) / 2) {
+            if clock.due - now <= NEAR.min((clock.due - clock.started) / 2)
+                && !self.paused_deadlines(record).await?.contains(&clock.name)
+            {
                 let due = clock.due.format("%Y-%m-%d %H:%M");
                 events.push(Event {
                     kind: Kind::Deadline,

@@ -118,6 +118,12 @@ impl LegalService {
         for (person, key, is_named) in known {
             let identity = match is_decided && (is_alone || (is_named && is_one_named)) {
                 false => Identity::Kept,
+                // A request to the operator concerns the whole person, so erasing one record would not fulfill it.
+                true if record.program == crate::kernel::case_access::OPERATIONS
+                    && !self.other_records(key).await?.is_empty() =>
+                {
+                    Identity::Needed
+                }
                 true if self.is_needed(person, record.id, &concerned).await? => Identity::Needed,
                 true => Identity::Erased,
             };

@@ -301,7 +301,12 @@ impl LegalService {
             let notices = self.kernel.ledger.legal().open_cases(Some(OPERATIONS)).await?;
             open.extend(notices.into_iter().filter(|it| referred.contains(&it.record.id)));
         }
-        self.with_deadlines(open)
+        let mut board = self.with_deadlines(open)?;
+        for case in board.iter_mut().filter(|case| case.clocks.iter().any(|clock| clock.overdue)) {
+            let paused = Box::pin(self.paused_deadlines(&case.record)).await?;
+            case.clocks.retain(|clock| !paused.contains(&clock.name));
+        }
+        Ok(board)
     }
 
     /// Open cases, each with its running deadlines.

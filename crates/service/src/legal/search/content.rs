@@ -54,6 +54,8 @@ pub struct Snippet {
 pub struct ContentSearched {
     /// The answer.
     pub searched: Searched,
+    /// The status of each result.
+    pub statuses: BTreeMap<Uuid, attestry_lifecycle::Status>,
     /// For results that match in a file which the officer may read.
     pub snippets: BTreeMap<Uuid, Snippet>,
     /// The newest submissions with files that could not be read in full, each with how many.
@@ -165,8 +167,18 @@ impl LegalService {
             }
             false => Vec::new(),
         };
-        let mut answer =
-            ContentSearched { searched, snippets: BTreeMap::new(), unread, items, failures };
+        let mut statuses = BTreeMap::new();
+        for found in &searched.found {
+            statuses.insert(found.0.id, self.kernel.facts_of(&found.0).await?.status());
+        }
+        let mut answer = ContentSearched {
+            searched,
+            statuses,
+            snippets: BTreeMap::new(),
+            unread,
+            items,
+            failures,
+        };
         let ids: Vec<Uuid> = answer.searched.found.iter().map(|found| found.0.id).collect();
         let sought = Arc::new(match (example, &looked_for.words) {
             _ if ids.is_empty() => return Ok(answer),

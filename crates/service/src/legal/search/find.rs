@@ -445,6 +445,9 @@ impl LegalService {
             Some(Status::Held) if !record.ordered && !record.held => {
                 self.kernel.destroyer().is_held(record.id).await?
             }
+            Some(status @ Status::Is(State::Withdrawn)) => {
+                self.kernel.facts_of(&record).await?.has(status)
+            }
             status => status.is_none_or(|it| record.facts().has(it)),
         };
         if elsewhere || !has_status || !search.opened.contains(&record.opened) {

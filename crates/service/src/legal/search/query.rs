@@ -132,8 +132,22 @@ impl LegalService {
         Ok(work)
     }
 
-    /// The records that other programs have of a key's holder. Programs share only the address.
+    /// The records that other programs have of a key's holder.
     pub(in crate::legal) async fn in_other_programs(
+        &self,
+        key: Thumbprint,
+    ) -> Result<Vec<Person>, ServiceError> {
+        let own = self.kernel.key(key).await?;
+        let mut found = Vec::new();
+        for person in self.other_records(key).await? {
+            let Some(other) = person.keys.last() else { continue };
+            found.extend((self.kernel.key(*other).await?.program != own.program).then_some(person));
+        }
+        Ok(found)
+    }
+
+    /// The other records of a key's holder, in any program. They share only the mailbox, however it is spelled.
+    pub(in crate::legal) async fn other_records(
         &self,
         key: Thumbprint,
     ) -> Result<Vec<Person>, ServiceError> {
@@ -143,8 +157,13 @@ impl LegalService {
             None => None,
         };
         let Some(profile) = profile else { return Ok(found) };
-        for program in self.program_names().await?.iter().filter(|it| **it != key.program) {
-            let people = self.identity.people(program).await?.into_iter();
+        for program in &self.program_names().await? {
+            let people = self
+                .identity
+                .people(program)
+                .await?
+                .into_iter()
+                .filter(|it| !it.keys.contains(&key.key.thumbprint()));
             found.extend(people.filter(|it| mailbox(&it.details.email) == mailbox(&profile.email)));
         }
         Ok(found)

@@ -48,6 +48,15 @@ impl Deferrals for SqlLedger {
         async move { Ok(db::query_as(HOLD_CHANGES).fetch_one(&self.readers).await?) }.boxed()
     }
 
+    fn is_spared(&self, (submission, release): OldVersion) -> Answer<'_, bool> {
+        const SQL: &str = " SELECT EXISTS (SELECT 1 FROM removals) AND NOT EXISTS (SELECT 1 FROM removals
+            WHERE NOT EXISTS (SELECT 1 FROM spared_releases AS spared
+                WHERE spared.case_id = removals.case_id AND spared.submission = ?1 AND spared.release = ?2))";
+        let query = db::query_scalar(sqlx::AssertSqlSafe([super::recalls::REMOVALS, SQL].concat()));
+        let query = query.bind(submission.as_bytes().to_vec()).bind(release.as_bytes().to_vec());
+        async move { Ok(query.fetch_one(&self.readers).await?) }.boxed()
+    }
+
     fn held_versions(&self) -> Answer<'_, Vec<OldVersion>> {
         async move {
             match db::query_scalar(ANY_PRESERVES).fetch_one(&self.readers).await? {

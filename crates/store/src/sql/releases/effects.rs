@@ -37,14 +37,16 @@ pub(in crate::sql) async fn note_clearance(
     Ok(())
 }
 
-/// The draft becomes a release by this entry.
+/// The draft becomes a release by this entry. A lost release keeps the leaf hash by which its recipients know it.
 pub(in crate::sql) async fn publish(
     connection: &mut Connection,
     (index, leaf): (LeafIndex, Hash),
     release: Uuid,
 ) -> Result<(), StoreError> {
     db::query(
-        "UPDATE releases SET leaf_index = ?, leaf_hash = ? WHERE id = ? AND leaf_index IS NULL",
+        "UPDATE releases SET leaf_index = ?1,
+             leaf_hash = coalesce((SELECT leaf_hash FROM lost_releases WHERE release = ?3), ?2)
+         WHERE id = ?3 AND leaf_index IS NULL",
     )
     .bind(number(index.0))
     .bind(leaf.as_bytes().as_slice())

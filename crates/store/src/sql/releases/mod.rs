@@ -4,6 +4,7 @@ pub(super) mod agreements;
 mod deferrals;
 pub(super) mod effects;
 pub(super) mod facts;
+mod lost;
 pub(super) mod notices;
 mod overview;
 mod recalls;
@@ -15,6 +16,7 @@ use attestry_proof::{
 use futures_util::{FutureExt as _, future::BoxFuture};
 use uuid::Uuid;
 
+use self::lost::IS_LOGGED;
 use super::{
     append::{insert_rows, placeholders, row_groups},
     ledger::SqlLedger,
@@ -90,6 +92,11 @@ async fn begin(ledger: &SqlLedger, draft: &ReleaseDraft, stale: i64) -> Result<(
     ] {
         db::query(sql).bind(stale).execute(&mut *transaction).await?;
     }
+    insert_draft(&mut transaction, draft).await?;
+    Ok(transaction.commit().await?)
+}
+
+async fn insert_draft(connection: &mut Connection, draft: &ReleaseDraft) -> Result<(), StoreError> {
     db::query(
         "INSERT INTO releases (id, program, version, purpose, prepared_at) VALUES (?, ?, ?, ?, ?)",
     )
@@ -98,9 +105,9 @@ async fn begin(ledger: &SqlLedger, draft: &ReleaseDraft, stale: i64) -> Result<(
     .bind(&draft.version)
     .bind(bit(draft.purpose))
     .bind(draft.prepared_at)
-    .execute(&mut *transaction)
+    .execute(connection)
     .await?;
-    Ok(transaction.commit().await?)
+    Ok(())
 }
 
 async fn choose(
@@ -114,18 +121,26 @@ async fn choose(
     let Some(last) = candidates.last().map(|it| it.opened) else { return Ok(None) };
     let members: Vec<Member> = candidates.iter().filter_map(|it| it.member).collect();
     let mut transaction = ledger.writer.begin().await?;
+    insert_members(&mut transaction, draft.id, &members).await?;
+    transaction.commit().await?;
+    Ok(Some(last))
+}
+
+async fn insert_members(
+    connection: &mut Connection,
+    release: Uuid,
+    members: &[Member],
+) -> Result<(), StoreError> {
     const INTO: &str = "INSERT INTO release_members (release, submission, request, deliverable, clearance) VALUES ";
-    insert_rows(&mut transaction, INTO, 5, &members, |query, member| {
+    insert_rows(connection, INTO, 5, members, |query, member| {
         query
-            .bind(draft.id.as_bytes().as_slice())
+            .bind(release.as_bytes().to_vec())
             .bind(member.submission.as_bytes().as_slice())
             .bind(member.request.as_bytes().as_slice())
             .bind(member.deliverable.as_bytes().as_slice())
             .bind(member.clearance.as_bytes().as_slice())
     })
-    .await?;
-    transaction.commit().await?;
-    Ok(Some(last))
+    .await
 }
 
 /// Submissions of a program in the order in which they came, and whether each can be released.
@@ -216,6 +231,10 @@ async fn drop_draft(connection: &mut Connection, id: Uuid) -> Result<(), StoreEr
 
 impl Releases for SqlLedger {
     fn recalls(&self) -> Option<&dyn Recalls> {
+        Some(self)
+    }
+
+    fn lost(&self) -> Option<&dyn crate::releases::lost::LostReleases> {
         Some(self)
     }
 
@@ -335,7 +354,7 @@ impl Releases for SqlLedger {
         async move {
             let sql = format!(
                 "SELECT {RELEASE_COLUMNS} FROM releases
-                 WHERE program = ? AND leaf_index < ? ORDER BY leaf_index DESC LIMIT ?"
+                 WHERE program = ? AND leaf_index < ? AND {IS_LOGGED} ORDER BY leaf_index DESC LIMIT ?"
             );
             let query = db::query(sqlx::AssertSqlSafe(sql)).bind(program);
             let rows = query.bind(number(before.0)).bind(limit).fetch_all(&self.readers).await?;
@@ -387,7 +406,7 @@ impl Releases for SqlLedger {
         async move {
             let sql = format!(
                 "SELECT {RELEASE_COLUMNS} FROM releases
-                 WHERE program = ? AND leaf_index IS NOT NULL AND purpose = ?
+                 WHERE program = ? AND leaf_index IS NOT NULL AND purpose = ? AND {IS_LOGGED}
                  ORDER BY leaf_index DESC LIMIT 1"
             );
             let query = db::query(sqlx::AssertSqlSafe(sql)).bind(program).bind(bit(purpose));

@@ -20,13 +20,15 @@ use crate::{
 
 /// A takedown removes files by erasing them, or by asking recipients to while the content stays locked; the latter
 /// ends when the content is restored. Neither counts against files that were attested and cleared again since.
-const RELEASED_FOR: &str = "WITH removals (at, case_id) AS MATERIALIZED (
+pub(super) const REMOVALS: &str = "WITH removals (at, case_id) AS MATERIALIZED (
         SELECT erased_index, case_id FROM erasures WHERE submission = ?1
         UNION ALL SELECT asked.leaf_index, asked.case_id FROM case_submissions
             CROSS JOIN case_history AS asked ON asked.case_id = case_submissions.case_id
             WHERE submission = ?1 AND asked.state = 'propagating' AND NOT EXISTS (
                 SELECT 1 FROM case_history AS later WHERE later.case_id = asked.case_id
-                    AND later.leaf_index > asked.leaf_index AND later.state = 'restored')),
+                    AND later.leaf_index > asked.leaf_index AND later.state = 'restored'))";
+
+const RELEASED_FOR: &str = ",
     removed (at) AS MATERIALIZED (SELECT max(at) FROM removals)
     SELECT releases.purpose, max(releases.leaf_index), max(iif(releases.leaf_index < removed.at
         AND EXISTS (SELECT 1 FROM removals WHERE NOT EXISTS (SELECT 1 FROM spared_releases AS spared
@@ -72,7 +74,8 @@ async fn released_for(
     ledger: &SqlLedger,
     submission: Uuid,
 ) -> Result<Vec<ReleasedFor>, StoreError> {
-    let query = db::query_as(RELEASED_FOR).bind(submission.as_bytes().as_slice());
+    let query = db::query_as(sqlx::AssertSqlSafe([REMOVALS, RELEASED_FOR].concat()))
+        .bind(submission.as_bytes().as_slice());
     let rows: Vec<(u8, i64, Option<i64>)> = query.fetch_all(&ledger.readers).await?;
     let released = |(bit, newest, taken_down): (u8, i64, Option<i64>)| {
         let purpose = PurposeSet::from_bits(bit).and_then(|set| set.iter().next());

@@ -319,7 +319,7 @@ async fn page<'a>(
         f,
         id: id.to_string(),
         name,
-        state: status(&told.record),
+        state: status(app, &told.record).await?,
         has_signed: false,
         claimed_until: claimed_until.map(|at| f.time(at)),
         obstacles,

@@ -118,13 +118,14 @@ pub(crate) async fn list(
     let mut rows = Vec::with_capacity(records.len());
     for (record, time) in records.iter().zip(times) {
         let manifests = app.service.current_manifests(record.id).await?;
+        let state = status(&app, record).await?;
         rows.push(Row {
             id: record.id,
             name: names.of(record.id),
-            state: status(record),
+            state,
             opened: f.time(time.unwrap_or(0).div_euclid(1000)),
             files: manifests.iter().map(|manifest| manifest.files).sum(),
-            is_late: status(record) == "attested" && time.is_some_and(|at| at / 1000 < late_before),
+            is_late: state == "attested" && time.is_some_and(|at| at / 1000 < late_before),
             is_readable: record.state() != Status::Erased
                 && (f.is_officer() || !(record.held || record.quarantined)),
             is_claimed: claimed.contains(&record.id) && record.current_review().is_none(),

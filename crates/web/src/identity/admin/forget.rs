@@ -30,6 +30,8 @@ struct ForgetPage<'a> {
     f: &'a Frame,
     member: Member,
     is_own: bool,
+    /// Whether the reader also erases the records that other programs have.
+    is_everywhere: bool,
     has_dual_control: bool,
     trouble: Option<Problem>,
 }
@@ -86,6 +88,11 @@ async fn page(
     let status = status_of(trouble.as_ref());
     let is_own = record.key.thumbprint() == key.key.thumbprint();
     let has_dual_control = app.service.dual_control_since(&record.program).await?.is_some();
+    let is_everywhere = key.program == attestry_service::identity::enroll::OPERATIONS;
     let member = member_of(&record, profile);
-    Ok(f.show_as(status, Kept::No, &ForgetPage { f, member, is_own, has_dual_control, trouble }))
+    Ok(f.show_as(
+        status,
+        Kept::No,
+        &ForgetPage { f, member, is_own, is_everywhere, has_dual_control, trouble },
+    ))
 }

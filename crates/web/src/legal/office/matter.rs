@@ -73,16 +73,18 @@ impl Matter {
             .filter(|it| !held.contains(&it.id) && !it.ordered)
             .map(|it| it.id.to_string());
         let free: Vec<String> = free.filter(|_| ids.len() == told.concerned.len()).collect();
-        let records: HashMap<Uuid, _> = records.iter().map(|it| (it.id, it)).collect();
+        let mut statuses = HashMap::new();
+        for record in &records {
+            statuses.insert(record.id, status(app, record).await?);
+        }
         let submissions = told.concerned.iter().map(|it| {
-            let record = records.get(&it.submission).copied();
+            let state = statuses.get(&it.submission).copied();
             Affected {
                 id: it.submission,
                 name: names.of(it.submission),
                 lines: it.lines(),
-                state: record.map(status),
-                is_also_held: record
-                    .is_some_and(|record| held.contains(&record.id) && status(record) != "held"),
+                state,
+                is_also_held: held.contains(&it.submission) && state.is_some_and(|it| it != "held"),
             }
         });
         let holds = holds.into_iter().map(|hold| {

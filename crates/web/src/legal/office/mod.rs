@@ -141,6 +141,8 @@ struct Row {
     next: Option<Clock>,
     /// Its program, if only the officers there can open it.
     elsewhere: Option<String>,
+    /// Whether a legal hold pauses its deletion requests.
+    is_paused: bool,
 }
 
 /// A time that runs.
@@ -222,7 +224,7 @@ pub(crate) async fn board(
     };
     let has_all = open.is_none();
     let before = LeafIndex(which.before.unwrap_or(u64::MAX));
-    let (board, has_more) = match open {
+    let (mut board, has_more) = match open {
         Some(open) => open,
         None => (app.service.board_of_cases(key, before).await?, false),
     };
@@ -231,8 +233,11 @@ pub(crate) async fn board(
         Some(last) if !app.service.cases(key, last).await?.is_empty() => Some(last.0),
         _ => None,
     };
-    let mut concerned = Vec::with_capacity(board.len());
-    for case in &board {
+    let (mut concerned, mut paused) = (Vec::with_capacity(board.len()), Vec::new());
+    for case in &mut board {
+        let names = app.service.paused_deadlines(&case.record).await?;
+        case.clocks.retain(|clock| !names.contains(&clock.name));
+        paused.extend((!names.is_empty()).then_some(case.record.id));
         let mut first = Vec::new();
         if is_own(&case.record.program, &key.program) {
             let found = app.service.ledger().legal().concerned(case.record.id, None, 2).await;
@@ -245,6 +250,7 @@ pub(crate) async fn board(
     let titles = Titles::of(&app)?;
     let rows = board.into_iter().zip(concerned).map(|(case, about)| Row {
         about: about.map(|(id, has_more)| (names.of(id), has_more)),
+        is_paused: paused.contains(&case.record.id),
         ..row(&f, &key.program, case, &titles)
     });
     let rows = rows.collect();
@@ -271,6 +277,7 @@ fn row(f: &Frame, program: &str, case: CaseOnBoard, titles: &Titles) -> Row {
     Row {
         id: record.id.to_string(),
         about: None,
+        is_paused: false,
         ground: titles.ground(&record.ground),
         state: record.state.as_str(),
         received: f.time(history.first().map_or(0, |(_, at)| *at)),

@@ -109,10 +109,10 @@ impl SearchPanel {
     }
 
     pub fn take(&mut self, answer: ContentSearched) {
-        let ContentSearched { searched, mut snippets, unread, items, failures } = answer;
+        let ContentSearched { searched, statuses, mut snippets, unread, items, failures } = answer;
         let row = |Found(record): Found| Row {
             id: record.id,
-            state: Some(status(&record)),
+            state: statuses.get(&record.id).map(|it| it.as_str()),
             snippet: snippets.remove(&record.id),
             is_ticked: self.ticked.contains(&record.id),
             is_in_case: false,
@@ -153,9 +153,13 @@ impl SearchPanel {
                 };
             }
             ids.extend(record.as_ref().map(|record| record.id));
+            let state = match &record {
+                Some(record) => Some(status(app, record).await?),
+                None => None,
+            };
             earlier.push(Row {
                 id,
-                state: record.as_ref().map(status),
+                state,
                 program: record.map(|record| record.program).unwrap_or_default(),
                 snippet: None,
                 is_ticked: true,

@@ -21,6 +21,7 @@ release-check-trust = Einmal: Holen Sie den Schlüssel des Logs, und vergleichen
 release-check-offline = Prüfen Sie einen Ordner oder die ZIP-Datei offline:
 release-check-state = Um spätere Rückrufe und Aussetzungen zu prüfen, synchronisieren Sie zuerst das Log:
 release-back = Rückrufe und Aussetzungen
+release-lost = Dieses Release ging verloren, als der Dienst aus einer Sicherung wiederhergestellt wurde, und darf nicht mehr verwendet werden. Löschen Sie Ihre Kopien, außer denen ausgesetzter Einreichungen. Bitten Sie das Programm um ein neues Release.
 release-back-warning = Einreichungen dieses Release sind ausgesetzt, zurückgerufen oder ersetzt. Ansehen, welche und was zu tun ist.
 release-back-none = Es gibt keine Rückrufe oder Aussetzungen.
 release-back-part = Nur ein Teil des Logs wurde geprüft. Der Rest kann Rückrufe oder Aussetzungen enthalten.

@@ -158,7 +158,7 @@ submit-again = Einreichung berichtigen
 submit-again-go = Berichtigen und neu einreichen
 submit-again-correct = Einreichung berichtigen
 submit-again-hint = Berichtigen Sie Ihre Dateien oder Antworten, willigen Sie erneut ein und signieren Sie. Bis zur erneuten Freigabe darf die Einreichung nicht genutzt werden.
-submit-again-earlier = Prüfer und Auditoren können die frühere Fassung weiter lesen, bis Sie Ihre Einwilligung widerrufen.
+submit-again-earlier = Eine Änderung löscht die frühere Fassung nicht. Damit sie gelöscht wird, widerrufen Sie die Einreichung und beantragen Sie die Löschung.
 submit-again-why = Anmerkungen des Prüfers
 submit-unfinished = Die Einreichung ist unvollständig. Beantworten Sie die übrigen Fragen und reichen Sie sie erneut ein.
 

@@ -21,6 +21,7 @@ release-check-trust = First, save the log’s key and compare its fingerprint wi
 release-check-offline = Verify a folder or the ZIP file offline:
 release-check-state = To check for later recalls and suspensions, sync the log first:
 release-back = Recalls and suspensions
+release-lost = This release was lost when the service was restored from a backup, and none of it may be used. Delete your copies, except those of suspended submissions. Ask the program for a new release.
 release-back-warning = Submissions in this release are suspended, recalled or superseded. See which, and what to do.
 release-back-none = There are no recalls or suspensions.
 release-back-part = Only part of the log was checked. The rest may contain recalls or suspensions.

@@ -158,7 +158,7 @@ submit-again = Amend your submission
 submit-again-go = Amend and resubmit
 submit-again-correct = Amend submission
 submit-again-hint = Correct your files or answers, then give your consent and sign again. The submission may not be used until it is cleared again.
-submit-again-earlier = Reviewers and auditors can still read the earlier version until you withdraw your consent.
+submit-again-earlier = An amendment does not delete the earlier version. To have that erased, withdraw the submission and request erasure.
 submit-again-why = Reviewer’s comments
 submit-unfinished = The submission is incomplete. Answer the remaining questions and resubmit.
 

@@ -1,0 +1,6 @@
+-- Downloaded releases whose statement a restore lost. Their row in `releases` has the position of the first download.
+CREATE TABLE lost_releases (
+    release   BYTEA PRIMARY KEY CHECK (length(release) = 16),
+    leaf_hash BYTEA NOT NULL CHECK (length(leaf_hash) = 32), -- of the lost statement
+    payload   BYTEA NOT NULL
+);

@@ -1,0 +1,113 @@
+//! What becomes of releases, downloads and released submissions that a restore loses.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use crate::cli::{
+    releases::Released,
+    restore::{MATTER, SECOND, after_loss, backup, erase, office, on},
+    review::accept,
+    scene::Scene,
+    support::{DONE, REFUSED, attestry},
+    takedown::until,
+};
+
+const CONFIRM: [&str; 7] = ["--copies", "none", "--backups", "none", "--derived", "none", "--yes"];
+
+fn purge(scene: &Scene, member: &str, directory: &str, more: &[&str]) -> Value {
+    scene.run(member, &[&["purge", &scene.at(directory)], more].concat()).exits(DONE).json()
+}
+
+fn has(scene: &Scene, directory: &str, id: &str) -> bool {
+    scene.path(directory).join("submissions").join(id).exists()
+}
+
+/// After a backup, a third submission is cleared, and the lab downloads all three as release 2.0 into `lost`.
+fn released_after_backup() -> (Scene, [String; 3]) {
+    let (scene, ids) = office();
+    backup(&scene, &[]);
+    fs::remove_dir_all(scene.path("cara")).unwrap();
+    let lost = scene.submission_of("cara");
+    accept(&scene, "rosa", &lost);
+    let released = Released { scene, ids };
+    assert_eq!(released.create("2.0")["count"], 3);
+    assert_eq!(released.export("2.0", "lost").0, DONE);
+    let Released { scene, ids: [first, second] } = released;
+    (scene, [first, second, lost])
+}
+
+#[test]
+fn a_lost_release_is_recalled_except_what_is_held_and_cases_wait_for_its_recipient() {
+    let (scene, [held, erased, lost]) = released_after_backup();
+    let place = ["hold", "place", "--program", "pilot", "--submission", &held];
+    let hold = scene.run("lena", &[&place[..], &MATTER].concat()).exits(DONE).json();
+    let (scene, restored) = after_loss(scene, &[], &SECOND);
+    let applied = &restored["applied"];
+    assert_eq!([&applied["lost_releases"], &applied["lost_submissions"]], [1, 1], "{applied}");
+
+    let state = scene.at("log.state");
+    let synced = scene.run("lab", &["sync", "--state", &state]).exits(DONE).json();
+    assert_eq!(synced["recalled"], json!([lost]), "{synced}");
+    let verify =
+        ["verify", &scene.at("lost"), "--trust", &scene.at("lab.pem.log"), "--status", &state];
+    assert!(attestry(&verify).says("attestry purge").code != DONE);
+    let export = ["release", "export", "pilot", "2.0", &scene.at("again")];
+    assert!(scene.run("lab", &export).exits(REFUSED).stdout.contains("lost in a restore"));
+    let create = ["release", "create", "pilot", "--purpose", "evaluation", "--version", "2.0"];
+    scene.run("eve", &create).exits(REFUSED);
+
+    erase(&scene, &erased);
+    let requests =
+        || scene.run("lab", &["removals", "list"]).exits(DONE).json()["removals"].clone();
+    until("both deletion requests", || (requests().as_array().unwrap().len() == 2).then_some(()));
+    let purged = purge(&scene, "lab", "lost", &CONFIRM);
+    assert_eq!((&purged["lost"], &purged["suspended"]), (&json!(true), &json!([held])), "{purged}");
+    assert_eq!([&held, &erased, &lost].map(|id| has(&scene, "lost", id)), [true, false, false]);
+    assert!(!scene.path("lost/tasks.jsonl").exists());
+    assert_eq!(purged["confirmed"].as_array().unwrap().len(), 1);
+
+    scene.run("cara", &["withdraw", &lost, "--yes"]).exits(DONE);
+    assert_eq!(scene.run("cara", &["status", &lost]).exits(DONE).json()["status"], "withdrawn");
+    scene
+        .run(
+            "lena",
+            &["hold", "release", hold["hold"].as_str().unwrap(), "--reason", "Settled.", "--yes"],
+        )
+        .exits(DONE);
+    until("the last deletion", || {
+        (purge(&scene, "lab", "lost", &[])["removed"] == json!([held])).then_some(())
+    });
+    let (directory, _) = scene.killed();
+    on(directory.path(), "fsck", &[]).exits(DONE);
+}
+
+#[test]
+fn without_the_journal_purge_still_deletes_lost_work_and_keeps_suspended_work() {
+    let (scene, ids) = released_after_backup();
+    let (scene, _) = after_loss(scene, &["log.guard"], &SECOND);
+    let sync = ["sync", "--state", &scene.at("log.state")];
+    until("the suspensions", || (scene.run("lab", &sync).json()["not_usable"] == 2).then_some(()));
+    let purged = purge(&scene, "lab", "lost", &CONFIRM);
+    assert_eq!((&purged["lost"], &purged["confirmed"]), (&json!(true), &json!([])), "{purged}");
+    assert_eq!(ids.map(|id| has(&scene, "lost", &id)), [true, true, false]);
+}
+
+#[test]
+fn a_lost_download_makes_a_recipient_who_can_purge_and_confirm() {
+    let (scene, [kept, erased]) = office();
+    scene.join("pilot", "consumer", "late");
+    backup(&scene, &[]);
+    // The download's checkpoint is far beyond the restored log.
+    scene.submitted("lost");
+    scene.run("late", &["release", "export", "pilot", "1.0", &scene.at("copy")]).exits(DONE);
+    let (scene, _) = after_loss(scene, &[], &SECOND);
+    erase(&scene, &erased);
+    let requests = || scene.run("late", &["removals", "list"]).json();
+    until("the deletion request", || requests().to_string().contains(&erased).then_some(()));
+    let purged = purge(&scene, "late", "copy", &CONFIRM);
+    assert_eq!((&purged["removed"], &purged["lost"]), (&json!([erased]), &Value::Null), "{purged}");
+    assert_eq!(purged["confirmed"].as_array().unwrap().len(), 1);
+    let tasks = fs::read_to_string(scene.path("copy/tasks.jsonl")).unwrap();
+    assert!(has(&scene, "copy", &kept) && tasks.contains(&kept) && !tasks.contains(&erased));
+}
