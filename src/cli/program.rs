@@ -208,8 +208,10 @@ fn forget(arguments: &ForgetArguments, output: &Output) -> Result<ExitCode, Fail
         ));
     }
     let path = format!("/api/v1/keys/{key}/person");
+    let mut is_everywhere = false;
     let requested = block_on(async {
         let client = arguments.caller.connect().await?;
+        is_everywhere = client.own_program().await.is_ok_and(|program| program == "operations");
         let Err(refusal) = client.send_signed(Method::DELETE, &path).await else { return Ok(None) };
         // Under dual control, the refusal leaves a request for this key's holder.
         let subject = key.to_string();
@@ -226,7 +228,11 @@ fn forget(arguments: &ForgetArguments, output: &Output) -> Result<ExitCode, Fail
     output.good(format_args!(
         "erased the name and e-mail address of {key}; their keys and submissions remain"
     ));
-    output.line("  other programs' records of this person are erased only if an administrator of operations does this");
+    output.line(if is_everywhere {
+        "  this includes every other program's record with the same e-mail address"
+    } else {
+        "  other programs may have records of this person, which an administrator of operations can erase"
+    });
     output.json(&serde_json::json!({ "erased": key.to_string() }));
     Ok(ExitCode::SUCCESS)
 }

@@ -116,7 +116,9 @@ fn print_purged(purged: &Purged, output: &Output) {
              the release again to check"
         ));
     }
-    for Affected { submission, .. } in &purged.held {
+    for Affected { submission, .. } in
+        purged.held.iter().filter(|it| !purged.suspended.contains(it))
+    {
         output.line(format_args!(
             "  {submission}  not deleted while you are a custodian of a legal hold: do not use it"
         ));

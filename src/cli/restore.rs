@@ -181,6 +181,13 @@ fn show(applied: &Recovered, output: &Output) {
     ] {
         output.row(name, count, 0);
     }
+    if !applied.follow_up.is_empty() {
+        output.caution("The cases of some erasures are lost, with their deletion requests and certificates. A legal officer must ask the recipients again. See:");
+        applied
+            .follow_up
+            .iter()
+            .for_each(|case| output.line(format_args!("  attestry case show {case}")));
+    }
     if applied.lost_releases > 0 {
         output.caution(format_args!(
             "Downloaded releases that are lost: {}. They are recalled, and their recipients are notified when the \

@@ -34,9 +34,12 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         ("cleared for", &found.cleared_for),
         ("missing", &found.missing),
     ] {
-        if !values.is_empty() {
+        if !values.is_empty() && (status != "lost" || label != "missing") {
             output.line(format_args!("  {label}: {}", values.join(", ")));
         }
+    }
+    if status == "lost" {
+        output.line("  the service was restored from a backup that does not have it; it is recalled, and must be submitted again");
     }
     if status == "reviewed" {
         output

@@ -42,7 +42,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let policy = settings::bytes(&arguments.trust).map_err(Failure::usage)?;
     let policy = TrustPolicy::parse_saved(&policy)
         .map_err(|error| Failure::usage(format!("{}: {error}", arguments.trust.display())))?;
-    let logs: Vec<&str> = policy.log_keys().map(|key| key.name()).collect();
+    // After a change of keys, one log has several.
+    let logs = std::collections::BTreeSet::from_iter(policy.log_keys().map(|key| key.name()));
+    let logs = Vec::from_iter(logs);
     if logs.is_empty() {
         return Err(Failure::usage(format!("{}: it has no `log` line", arguments.trust.display())));
     }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::api::{
     sessions::sign_in,
-    support::{Answer, Draft, Member, ORIGIN, Refusal, Server, Work, fsck, review, withdrawal},
+    support::{AUDIENCE, Answer, Draft, Member, Refusal, Server, Work, fsck, review, withdrawal},
 };
 
 const UNAUTHENTICATED: Refusal = (401, "unauthenticated", "Not authenticated");
@@ -19,7 +19,7 @@ const NOT_YOURS: Refusal = (403, "not-yours", "Submission belongs to another key
 const FORBIDDEN: Refusal = (403, "forbidden", "Not allowed");
 
 fn message(from: Thumbprint, to: Thumbprint) -> Vec<u8> {
-    format!("attestry/rotation/v1\n{ORIGIN}\n{from}\n{to}\n").into_bytes()
+    format!("attestry/rotation/v1\n{}\n{from}\n{to}\n", AUDIENCE.get()).into_bytes()
 }
 
 /// What a rotation asks for, with the next key's own signature.

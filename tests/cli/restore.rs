@@ -82,7 +82,7 @@ fn state(scene: &Scene, id: &str) -> Value {
 }
 
 /// Opens a case and quarantines a submission.
-fn quarantine(scene: &Scene, id: &str) -> String {
+pub fn quarantine(scene: &Scene, id: &str) -> String {
     fs::write(scene.path("letter.txt"), "Please erase this.").unwrap();
     let open = ["case", "open", "--ground", "gdpr-erasure", "--received", &scene.at("letter.txt")];
     let opened = scene.run("lena", &open).exits(DONE).json();

@@ -6,11 +6,11 @@ use serde_json::{Value, json};
 
 use crate::cli::{
     releases::Released,
-    restore::{MATTER, SECOND, after_loss, backup, erase, office, on},
+    restore::{MATTER, SECOND, after_loss, backup, erase, office, on, quarantine},
     review::accept,
     scene::Scene,
     support::{DONE, REFUSED, attestry},
-    takedown::until,
+    takedown::{reaches, step, until},
 };
 
 const CONFIRM: [&str; 7] = ["--copies", "none", "--backups", "none", "--derived", "none", "--yes"];
@@ -67,6 +67,7 @@ fn a_lost_release_is_recalled_except_what_is_held_and_cases_wait_for_its_recipie
     assert!(!scene.path("lost/tasks.jsonl").exists());
     assert_eq!(purged["confirmed"].as_array().unwrap().len(), 1);
 
+    assert_eq!(scene.run("cara", &["status", &lost]).exits(DONE).json()["status"], "lost");
     scene.run("cara", &["withdraw", &lost, "--yes"]).exits(DONE);
     assert_eq!(scene.run("cara", &["status", &lost]).exits(DONE).json()["status"], "withdrawn");
     scene
@@ -83,14 +84,58 @@ fn a_lost_release_is_recalled_except_what_is_held_and_cases_wait_for_its_recipie
 }
 
 #[test]
-fn without_the_journal_purge_still_deletes_lost_work_and_keeps_suspended_work() {
+fn without_the_journal_purge_deletes_lost_work_once_an_officer_has_checked_the_holds() {
     let (scene, ids) = released_after_backup();
-    let (scene, _) = after_loss(scene, &["log.guard"], &SECOND);
+    let (scene, restored) = after_loss(scene, &["log.guard"], &SECOND);
     let sync = ["sync", "--state", &scene.at("log.state")];
     until("the suspensions", || (scene.run("lab", &sync).json()["not_usable"] == 2).then_some(()));
+    assert_eq!(purge(&scene, "lab", "lost", &CONFIRM)["removed"], json!([]));
+    let case = restored["applied"]["cases"][0].as_str().unwrap();
+    step(&scene, case, "rejected", "not-shown", &["--because", "Nothing was held."]);
+    step(&scene, case, "closed", "parties-told", &[]);
+    until("the clearances", || (scene.run("lab", &sync).json()["not_usable"] == 0).then_some(()));
     let purged = purge(&scene, "lab", "lost", &CONFIRM);
     assert_eq!((&purged["lost"], &purged["confirmed"]), (&json!(true), &json!([])), "{purged}");
-    assert_eq!(ids.map(|id| has(&scene, "lost", &id)), [true, true, false]);
+    assert_eq!(ids.map(|id| has(&scene, "lost", &id)), [false; 3]);
+}
+
+#[test]
+fn bans_and_claims_on_lost_work_survive_and_officers_ask_the_recipients_of_erased_work_again() {
+    let (scene, [_, released]) = office();
+    backup(&scene, &[]);
+    let files = [9, 10].map(|byte| vec![byte; 200_000]);
+    let [erased, claimed] = [0, 1].map(|at| {
+        fs::write(scene.path("work/large.bin"), &files[at]).unwrap();
+        fs::remove_dir_all(scene.path("cara")).unwrap();
+        scene.submission_of("cara")
+    });
+    quarantine(&scene, &claimed);
+    erase(&scene, &erased);
+    erase(&scene, &released);
+    let (scene, restored) = after_loss(scene, &[], &SECOND);
+    for file in files {
+        fs::write(scene.path("work/large.bin"), file).unwrap();
+        let again = scene.submit(&scene.url(), "again", &["--yes", "--json"]).exits(REFUSED);
+        assert!(again.stdout.contains("takedown"), "{}", again.stdout);
+    }
+
+    let case = restored["applied"]["follow_up"][0].as_str().unwrap();
+    step(&scene, case, "triaged", "content-identified", &[]);
+    step(&scene, case, "quarantined", "content-locked", &[]);
+    step(&scene, case, "reviewing", "review-begun", &[]);
+    step(
+        &scene,
+        case,
+        "upheld",
+        "consent-withdrawn",
+        &["--because", "It was erased before the restore."],
+    );
+    scene.run("leo", &["case", "approve", case, "--yes"]).exits(DONE);
+    step(&scene, case, "remediating", "erasure-approved", &[]);
+    let requests = || scene.run("lab", &["removals", "list"]).json();
+    until("the deletion request", || requests().to_string().contains(&released).then_some(()));
+    purge(&scene, "lab", "release", &CONFIRM);
+    reaches(&scene, case, "closed");
 }
 
 #[test]

@@ -233,6 +233,11 @@ impl Certificate {
             Vec::from_iter(exposure.map(|(count, noun, rest)| counted(count, noun) + rest));
         let exposure =
             if exposure.is_empty() { "None on record".to_owned() } else { exposure.join("; ") };
+        let exposure = if found.has_lost_records {
+            exposure + "; a restore may have lost records"
+        } else {
+            exposure
+        };
         let facts = [
             ("Case", self.case.to_string()),
             ("Erased", what),

@@ -20,6 +20,8 @@ pub struct Facts {
     pub is_stopped: bool,
     /// Whether a case quarantines it.
     pub is_quarantined: bool,
+    /// Whether a restore lost it after it was released, so that only its ID and owner are known.
+    pub is_lost: bool,
     /// Whether its erasure is ordered.
     pub is_ordered: bool,
     /// Whether that erasure is complete.
@@ -33,10 +35,12 @@ pub enum Status {
     Is(State),
     /// A legal hold covers it.
     Held,
+    /// A restore lost it.
+    Lost,
 }
 
 impl Status {
-    /// Every status.
+    /// Every status that a search can ask for.
     pub fn all() -> impl Iterator<Item = Self> {
         State::ALL.iter().copied().map(Self::Is).chain([Self::Held])
     }
@@ -47,6 +51,7 @@ impl Status {
         match self {
             Self::Is(state) => state.as_str(),
             Self::Held => "held",
+            Self::Lost => "lost",
         }
     }
 
@@ -62,6 +67,7 @@ impl Status {
                 State::SentBack,
                 State::Attested,
             ]),
+            Self::Lost => Some(vec![State::Received]),
             Self::Is(state) => Some(vec![state]),
         }
     }
@@ -90,6 +96,7 @@ impl Facts {
             State::Erased => Status::Is(State::Erased),
             _ if self.is_withdrawn || self.has_no_purpose => Status::Is(State::Withdrawn),
             State::Attested | State::Reviewed | State::Cleared if self.is_stopped => Status::Held,
+            State::Received if self.is_lost => Status::Lost,
             state => Status::Is(state),
         }
     }
@@ -99,6 +106,7 @@ impl Facts {
     pub fn has(self, status: Status) -> bool {
         match (status, self.state()) {
             (_, State::Erased) => status == Status::Is(State::Erased),
+            (Status::Lost, _) => self.is_lost,
             (Status::Held, _) => self.is_stopped,
             (Status::Is(State::Withdrawn), _) => self.is_withdrawn || self.has_no_purpose,
             (Status::Is(State::Uncleared), state) => state != State::Cleared,

@@ -115,6 +115,7 @@ impl World {
             is_cleared: self.is_cleared(0) || self.is_cleared(1),
             is_withdrawn: self.is_withdrawn,
             has_no_purpose: self.refuses == [true; 2],
+            is_lost: false,
             is_stopped: self.is_stopped,
             is_quarantined: matches!(self.case, Case::Quarantining | Case::StaysLocked),
             is_ordered: matches!(self.case, Case::Ordered | Case::Erased),

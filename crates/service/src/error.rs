@@ -127,7 +127,7 @@ pub enum ServiceError {
     },
     /// There is a release of this version, for another purpose, of another selection or with another name.
     #[error(
-        "release version {version} already exists with a different purpose, selection or name; \
+        "release version {version} already exists with a different purpose, selection or name, or was lost in a restore; \
          choose another version"
     )]
     VersionTaken {

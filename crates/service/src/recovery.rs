@@ -2,6 +2,7 @@
 //!
 //! Every step is idempotent. Nothing is served meanwhile, and the caller moves the guard only afterwards.
 
+mod bans;
 mod journal;
 mod releases;
 mod statements;
@@ -62,6 +63,9 @@ pub struct Recovered {
     pub suspended: u64,
     /// The cases that suspend them.
     pub cases: Vec<MatterId>,
+    /// The cases in which officers follow up the recipients of erased work, because the cases that erased it are lost.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub follow_up: Vec<MatterId>,
     /// Downloaded releases that are lost, and recalled.
     #[serde(skip_serializing_if = "is_zero")]
     pub lost_releases: u64,
@@ -151,10 +155,16 @@ impl Service {
         self.restate((lost, &released, restored), &mut recovered, &mut doubtful).await?;
         (recovered.lost_releases, recovered.lost_submissions) =
             Box::pin(self.record_lost_work(&released, restored)).await?;
+        Box::pin(self.ban_again(lost, restored, &mut doubtful)).await?;
         recovered.erasures = self.legal.order_lost_erasures(leaf).await?;
         self.erase_due().await?;
         self.replay_journal().await?;
         self.legal.suspend((succession, leaf), &doubtful, &mut recovered).await?;
+        recovered.follow_up = Box::pin(self.legal.follow_up_erasures(leaf))
+            .await?
+            .into_iter()
+            .map(attestry_proof::payload::fields::SubmissionId)
+            .collect();
         Box::pin(self.legal.open_withdrawal_cases()).await?;
         Box::pin(self.notify_of_lost_releases(&released, succession.journal_complete)).await?;
 

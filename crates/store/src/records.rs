@@ -146,6 +146,11 @@ impl SubmissionRecord {
             is_cleared: !self.cleared.is_empty(),
             is_withdrawn: self.withdrawn,
             has_no_purpose: false,
+            // Other work gets its first status after an attestation or with its withdrawal.
+            is_lost: self.attested.bits() == 0
+                && self.published.is_some()
+                && !self.withdrawn
+                && !self.ordered,
             is_stopped: self.held,
             is_quarantined: self.quarantined,
             is_ordered: self.ordered,

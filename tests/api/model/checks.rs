@@ -194,6 +194,7 @@ impl World {
                 .any(|later| later.purpose == copy.purpose && has_erased(later));
             let is_void = has_erased(copy)
                 || it.is_withdrawn
+                || it.asks_for_erasure
                 || it.withdrawn_purposes.contains(&copy.purpose);
             let is_deferred = !is_cleared && facts.holds.iter().any(|hold| facts.reaches(hold, it));
             let required = match () {

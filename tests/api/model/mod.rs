@@ -211,6 +211,10 @@ async fn a_contractor_who_is_an_officer_elsewhere_cannot_release_the_hold_on_the
     let signed = HoldScope::Contractor(KeyId(world.facts.seats[0].key.thumbprint()));
     Box::pin(world.place_hold(OPERATIONS, (Scope::Person(0), signed, BTreeSet::new()), false))
         .await;
+    let path =
+        format!("/api/v1/submissions/{}/pack?purpose=legal", world.facts.submissions[0].work.id);
+    world.server.get(&path).by(&world.offices[OPERATIONS].first).send().await.status(200);
+    world.server.get(&path).by(&world.conflicted).send().await.status(403);
     world.release_hold().await;
     world.settle().await;
     fsck(world.server).await;

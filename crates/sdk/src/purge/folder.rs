@@ -131,7 +131,7 @@ impl ReleaseFolder {
         }
         let (purpose, from) = (self.said.purpose, LeafIndex(self.said.judged_at));
         if let Some(loss) = loss.filter(|it| it.has_release) {
-            return Ok(self.plan_for_lost_release(known, LeafIndex(loss.restored.0)));
+            return Ok(self.plan_for_lost_release(known, loss));
         }
         let came_at = loss.map_or_else(|| taken_along_at(&self.path), |it| it.restored);
         let (mut plan, listed) = (PurgePlan::default(), self.listed()?);
@@ -179,8 +179,8 @@ impl ReleaseFolder {
     }
 
     /// Every member is recalled by the succession, unless the log suspends it.
-    fn plan_for_lost_release(&self, known: &Follower, succession: LeafIndex) -> PurgePlan {
-        let mut plan = PurgePlan::default();
+    fn plan_for_lost_release(&self, known: &Follower, loss: Loss) -> PurgePlan {
+        let (mut plan, succession) = (PurgePlan::default(), LeafIndex(loss.restored.0));
         for submission in self.members.iter().copied() {
             let disposition = known.disposition(submission, self.said.purpose, succession.0);
             match known
@@ -193,6 +193,13 @@ impl ReleaseFolder {
                     .push(Affected { submission, status_entry: LeafIndex(status.index) }),
                 None => plan.recalled.push(Affected { submission, status_entry: succession }),
             }
+        }
+        // Officers place lost holds again before they release the restored work.
+        if loss.has_holds && !plan.suspended.is_empty() {
+            plan.suspended.extend(
+                plan.recalled.extract_if(.., |it| !known.words().contains_key(&it.submission)),
+            );
+            plan.suspended.sort_by_key(|it| it.submission);
         }
         plan
     }

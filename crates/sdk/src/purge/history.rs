@@ -27,6 +27,8 @@ pub(super) struct Loss {
     pub(super) restored: TreeSize,
     /// Whether it also lost the release's own statement.
     pub(super) has_release: bool,
+    /// Whether it may have lost legal holds.
+    pub(super) has_holds: bool,
 }
 
 /// Follows the log, which must extend the release's checkpoint, so that a fork cannot cause a deletion. Only a succession
@@ -60,7 +62,10 @@ pub(super) async fn follow(
         save_state(path, &known)?;
     }
     let is_logged = known.lists_release(folder.release().1);
-    Ok((known, restored.map(|restored| Loss { restored, has_release: !is_logged })))
+    let successions = client.pin()?.policy().lineage().successions();
+    let has_holds =
+        successions.iter().any(|it| Some(TreeSize(it.size)) == restored && !it.journal_complete);
+    Ok((known, restored.map(|restored| Loss { restored, has_release: !is_logged, has_holds })))
 }
 
 fn inconsistent(folder: &ReleaseFolder, reason: &dyn std::fmt::Display) -> Failure {

@@ -16,7 +16,7 @@ use attestry_proof::{
     size::LeafIndex,
 };
 use attestry_store::{
-    ledger::{Precondition, SubmissionRecord},
+    ledger::{Precondition, PurposeSet, SubmissionRecord},
     releases::{
         ReleaseRecord,
         recalls::{ReleasedFor, ReleasedVersion},
@@ -90,7 +90,13 @@ impl ClearanceService {
         let is_all_cleared = released.iter().all(|it| record.cleared.contains(it.purpose));
         let consented = match is_all_cleared || is_gone {
             true => None,
-            false => Some(self.kernel.statements_about(record.id).await?.consented()),
+            false => {
+                let about = self.kernel.statements_about(record.id).await?;
+                // The case of a request for erasure asks every recipient to delete, whichever purposes were withdrawn.
+                let is_requested =
+                    record.quarantined && about.erasure_requested > record.last_attested;
+                Some(if is_requested { PurposeSet::default() } else { about.consented() })
+            }
         };
         let affected = match released.iter().any(|it| it.taken_down.is_some()) && !is_gone {
             true => self.releases_with_erased_files(record.id).await?,

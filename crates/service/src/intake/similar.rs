@@ -110,13 +110,15 @@ impl IntakeService {
         Ok(self.file_terms(files).await?.iter().map(|term| first_bits(term, 47)).collect())
     }
 
-    /// Keeps what recognizes edited copies of these files once they are erased from the submission.
+    /// Keeps what recognizes edited copies of these files once they are erased from the submission, and returns it.
     pub(crate) async fn ban_texts(
         &self,
         submission: Uuid,
         files: &[(Hash, &Example)],
-    ) -> Result<(), ServiceError> {
-        let Some(store) = self.duplicates().filter(|_| !files.is_empty()) else { return Ok(()) };
+    ) -> Result<Vec<TextBan>, ServiceError> {
+        let Some(store) = self.duplicates().filter(|_| !files.is_empty()) else {
+            return Ok(Vec::new());
+        };
         let key = self.sketch_key().await?;
         let digests: Vec<Hash> = files.iter().map(|(file, _)| *file).collect();
         let mut bans = Vec::new();
@@ -130,7 +132,8 @@ impl IntakeService {
             }
             bans.push(TextBan { fingerprint: *fingerprint, submission, marks });
         }
-        Ok(store.ban_texts(&bans).await?)
+        store.ban_texts(&bans).await?;
+        Ok(bans)
     }
 
     /// The banned files that this is a copy of: the fingerprint of each, and the submission it was erased from.

@@ -1,4 +1,4 @@
-//! Journals what a restore must not undo: withdrawals, legal holds, key changes, quarantines, amendments, downloads
+//! Journals what a restore must not undo: withdrawals, legal holds, key changes, quarantines, amendments, bans, downloads
 //! and the members of downloaded releases.
 //!
 //! A record is durable before its entry is committed, because from then on any node may acknowledge the entry. If the
@@ -43,6 +43,18 @@ pub(crate) enum Safeguard {
         payload: String,
         members: Vec<(KeyId, Vec<SubmissionId>)>,
     },
+    /// A case is about to erase files of a submission, or `is_claim` quarantines them. `files` are keyed fingerprints,
+    /// `texts` recognize edited copies, and `copies` are the submissions that had any at the time.
+    Banned {
+        case: MatterId,
+        submission: SubmissionId,
+        is_claim: bool,
+        files: Vec<Digest>,
+        texts: Vec<(Digest, Vec<i64>)>,
+        copies: Vec<SubmissionId>,
+    },
+    /// An officer lifted the ban on the file with this fingerprint.
+    Lifted { file: Digest },
     /// The entry of an earlier record was not logged.
     Refused { leaf: Digest },
     /// A restore applied all earlier records, and the log continued from this head under this origin.
@@ -70,6 +82,8 @@ impl Safeguard {
         match self {
             Self::Statement { leaf, .. } | Self::Quarantine { leaf, .. } => Some(leaf.0),
             Self::Started { .. }
+            | Self::Banned { .. }
+            | Self::Lifted { .. }
             | Self::Released { .. }
             | Self::Refused { .. }
             | Self::Restored { .. } => None,

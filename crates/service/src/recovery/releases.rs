@@ -30,6 +30,8 @@ const UNKNOWN_DOWNLOADS: [&str; 2] = [
     "Check your downloaded releases: the service was restored from a backup",
     "The service was restored from a backup, and has lost its record of recent releases and downloads. It cannot\n\
      notify you of recalls from those.\n\n\
+     Legal holds may be lost too. If you were told to preserve anything, keep it, and ask the program's legal officer\n\
+     to place the hold again before you go on.\n\n\
      Run `attestry purge DIR` on each release that you downloaded. It tells you which releases are lost, and deletes\n\
      them. Then download the other releases again, so that the service knows that you have them.\n\n\
      This e-mail was sent automatically to every dataset consumer.\n",
@@ -115,6 +117,7 @@ impl Service {
                 lost_work.insert(*submission);
             }
         }
+        self.notify_contractors(&lost_work).await?;
         Ok((lost_releases, lost_work.len() as u64))
     }
 
@@ -148,6 +151,48 @@ impl Service {
         self.kernel.log_status(now.timestamp(), Announcement::new(body)?, changes).await.map(drop)
     }
 
+    /// Tells contractors which of their released submissions are lost.
+    async fn notify_contractors(&self, submissions: &BTreeSet<Uuid>) -> Result<(), ServiceError> {
+        let mut lists = BTreeMap::<Uuid, Vec<String>>::new();
+        for id in submissions {
+            if let Some(record) = self.kernel.ledger.submission(*id).await?
+                && let Some(person) = self.kernel.key(record.owner).await?.person
+            {
+                lists.entry(person).or_default().push(format!("  {id}"));
+            }
+        }
+        for (person, list) in lists {
+            let body = format!(
+                "The service was restored from a backup that does not have these submissions of yours:\n\n{}\n\n\
+                 They are recalled from the releases that had them. To take part with this work, submit it again, unless you\n\
+                 withdrew it or it was taken down.\n",
+                list.join("\n")
+            );
+            self.queue_mail(
+                person,
+                "submissions-lost",
+                ("Some of your submissions were lost".to_owned(), body),
+            )
+            .await?;
+        }
+        Ok(())
+    }
+
+    /// A restore has no mail server, so the service sends this when it starts.
+    async fn queue_mail(
+        &self,
+        person: Uuid,
+        occasion: &str,
+        text: (String, String),
+    ) -> Result<(), ServiceError> {
+        let Some(profile) = self.identity.profile(person).await? else { return Ok(()) };
+        let message = self
+            .notifications
+            .message_of(person, occasion, Recipient::person(person, profile), text)
+            .await?;
+        Ok(self.kernel.ledger.outbox().queue(&[message]).await?)
+    }
+
     /// Tells the recipients of lost releases. Without a complete journal, any consumer may be one.
     pub(super) async fn notify_of_lost_releases(
         &self,
@@ -176,11 +221,8 @@ impl Service {
             consumers.extend(keys.iter().filter(is_consumer).filter_map(|key| key.person));
         }
         for person in consumers {
-            let Some(profile) = self.identity.profile(person).await? else { continue };
-            let (to, text) =
-                (Recipient::person(person, profile), UNKNOWN_DOWNLOADS.map(str::to_owned).into());
-            let message = self.notifications.message_of(person, "downloads-lost", to, text).await?;
-            self.kernel.ledger.outbox().queue(&[message]).await?;
+            self.queue_mail(person, "downloads-lost", UNKNOWN_DOWNLOADS.map(str::to_owned).into())
+                .await?;
         }
         Ok(())
     }

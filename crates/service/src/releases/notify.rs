@@ -335,8 +335,10 @@ impl ReleasesService {
         if let Some(person) = self.kernel.key(recipient).await?.person
             && let Some(profile) = self.identity.profile(person).await?
         {
+            let is_lost = self.is_lost(release.id).await?;
             let request = if change.restriction == Some(Restriction::Recalled)
                 && !change.is_deferred
+                && !is_lost
             {
                 let link = link_in(&release.program, "/removals");
                 format!(
@@ -345,7 +347,7 @@ impl ReleasesService {
             } else {
                 String::new()
             };
-            let loss = match self.is_lost(release.id).await? {
+            let loss = match is_lost {
                 true => {
                     "The service was restored from a backup that does not have this release, so none of it may be used.\n"
                 }

@@ -163,8 +163,7 @@ impl AuditService {
         scope: &PackScope,
         id: Uuid,
     ) -> Result<(u64, u64), ServiceError> {
-        let (record, _) = match self.kernel.submission_for(caller, Action::ExportContent, id).await
-        {
+        let record = match self.exportable_record(caller, id).await {
             Err(ServiceError::NotFound { .. } | ServiceError::Forbidden(_))
                 if !matches!(scope, PackScope::Submissions(_)) =>
             {

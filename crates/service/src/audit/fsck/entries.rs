@@ -278,7 +278,12 @@ impl Check<'_> {
                 }
             },
         };
-        Ok(facts.entitle(statement, payload, opened_by))
+        // A restore opens the record of lost work, and the log does not say whose that is.
+        let is_lost = |first: &Thumbprint| {
+            facts.is_service(*first)
+                && i64::try_from(index).is_ok_and(|at| facts.is_after_restore(at))
+        };
+        Ok(facts.entitle(statement, payload, opened_by.filter(|first| !is_lost(first))))
     }
 
     /// The key of a thumbprint, from entries or, since the thumbprint vouches for it, from the

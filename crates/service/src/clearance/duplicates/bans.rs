@@ -6,11 +6,15 @@ use std::collections::BTreeSet;
 use attestry_proof::{
     hash::Hash,
     manifest::Role,
-    payload::{case::CaseChannel, flags::Flag},
+    payload::{
+        case::CaseChannel,
+        fields::{Digest, SubmissionId},
+        flags::Flag,
+    },
     size::LeafIndex,
 };
 use attestry_store::{
-    clearance::duplicates::FlaggedFile,
+    clearance::duplicates::{FlaggedFile, TextBan},
     legal::{ConcernedSubmission, ErasureRecord},
 };
 use uuid::Uuid;
@@ -19,8 +23,11 @@ use super::{
     Contents, DISTINCTIVE_BYTES_MIN,
     similar::{Examined, Reach},
 };
+use crate::kernel::safeguards::Safeguard;
 use crate::{ServiceError, clearance::ClearanceService, intake::common::is_common};
 
+/// Fingerprints in one record of the journal.
+const FILES_PER_RECORD: usize = 5_000;
 /// A file of a task request is a template if this many other people have submitted it. Fewer may be colleagues.
 const TEMPLATE_USERS_MIN: usize = 5;
 /// Submissions that are looked at to count them.
@@ -76,14 +83,42 @@ impl ClearanceService {
         let examined = self.examine((id, &contents), &files, reach).await?;
         let banned = examined.iter().filter(|it| bannable.binary_search(&it.file).is_ok());
         let banned: Vec<_> = banned.map(|it| (it.file, &it.text)).collect();
-        self.intake.ban_texts(id, &banned).await?;
+        let texts = self.intake.ban_texts(id, &banned).await?;
         let (other, since) = (Some(id), LeafIndex(order.ordered.0 + 1));
         let erased = Erased { contents: &contents, bannable: &bannable, examined: &examined };
         let copies = self.copies_of(&order.target, is_objection, erased).await?.into_iter();
         let flag = Flag::ErasedContent;
         let flagged = |(submission, sha256)| FlaggedFile { submission, sha256, flag, other, since };
         let flags: Vec<FlaggedFile> = copies.map(flagged).collect();
+        let holders = BTreeSet::from_iter(flags.iter().map(|it| it.submission));
+        self.journal_ban((order.case, id, false), &fingerprints, texts, &holders)?;
         self.intake.flag(flags).await
+    }
+
+    /// Journals what recognizes banned or claimed files, because a restore may lose the files themselves.
+    pub(super) fn journal_ban(
+        &self,
+        (case, submission, is_claim): (Uuid, Uuid, bool),
+        fingerprints: &[Hash],
+        texts: Vec<TextBan>,
+        copies: &BTreeSet<Uuid>,
+    ) -> Result<(), ServiceError> {
+        let mut texts =
+            Vec::from_iter(texts.into_iter().map(|it| (Digest(it.fingerprint), it.marks)));
+        let mut copies = Vec::from_iter(copies.iter().copied().map(SubmissionId));
+        let records =
+            Vec::from_iter(fingerprints.chunks(FILES_PER_RECORD).map(|files| Safeguard::Banned {
+                case: SubmissionId(case),
+                submission: SubmissionId(submission),
+                is_claim,
+                files: files.iter().copied().map(Digest).collect(),
+                texts: std::mem::take(&mut texts),
+                copies: std::mem::take(&mut copies),
+            }));
+        if !records.is_empty() {
+            Safeguard::append_to(self.kernel.log.journal(), &records)?;
+        }
+        Ok(())
     }
 
     /// Whether a third party objects, rather than the contractor withdrawing or a retention period ending.

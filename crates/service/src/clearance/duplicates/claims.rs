@@ -20,6 +20,8 @@ use crate::{
 
 /// How long one round looks for copies. The rest of a large case follows in later rounds.
 const ROUND: Duration = Duration::from_secs(2);
+/// Every start searches for each claim again, and must not journal the old ones each time.
+const JOURNALED_WITHIN_S: i64 = 24 * 3600;
 
 /// What this process has done about claims. Losing it costs one more search for each.
 #[derive(Default)]
@@ -64,10 +66,31 @@ impl ClearanceService {
 
     async fn copies_of_claimed(&self, claim: Claim) -> Result<BTreeSet<Uuid>, ServiceError> {
         let Some(target) = self.target_of(claim).await? else { return Ok(BTreeSet::new()) };
-        match self.copies_to_list(&target, true).await {
+        let find = async {
+            let copies = self
+                .copies_to_list(&target, true)
+                .await?
+                .into_iter()
+                .map(|(copy, _)| copy)
+                .collect();
+            let at =
+                self.kernel.ledger.committed_at(&[claim.since]).await?.pop().flatten().unwrap_or(0)
+                    / 1000;
+            if self.kernel.now() - at < JOURNALED_WITHIN_S {
+                let files = self.intake.file_fingerprints(&self.bannable(&target).await?).await?;
+                self.journal_ban(
+                    (claim.case, claim.submission, true),
+                    &files,
+                    Vec::new(),
+                    &copies,
+                )?;
+            }
+            Ok::<_, ServiceError>(copies)
+        };
+        match Box::pin(find).await {
             // Its erasure has flagged the copies.
             Err(_) if self.is_destroyed(claim.submission).await? => Ok(BTreeSet::new()),
-            copies => Ok(copies?.into_iter().map(|(copy, _)| copy).collect()),
+            copies => copies,
         }
     }
 

@@ -5,9 +5,12 @@ use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
 };
 
+use attestry_proof::payload::fields::Digest;
 use attestry_proof::{hash::Hash, payload::flags::Flag};
 use attestry_store::{clearance::duplicates::FlaggedFile, ledger::SubmissionRecord};
 use uuid::Uuid;
+
+use crate::kernel::safeguards::Safeguard;
 
 use super::{Contents, DISTINCTIVE_BYTES_MIN, Overlap};
 use crate::{ServiceError, clearance::ClearanceService, intake::example::Example};
@@ -175,6 +178,8 @@ impl ClearanceService {
                 caused.extend(bans.iter().any(|(ban, _)| *ban == fingerprint).then_some(flag));
             }
         }
+        let lifted = Safeguard::Lifted { file: Digest(fingerprint) };
+        Safeguard::append_to(self.kernel.log.journal(), &[lifted])?;
         self.decide_again(self.intake.lift(fingerprint, sha256, caused).await?).await;
         Ok(())
     }

@@ -105,7 +105,12 @@ impl LegalService {
         let store = self.intake.duplicates().ok_or_else(none)?;
         let ban = store.bans(&self.intake.file_fingerprints(&[sha256]).await?).await?.pop();
         let ban = ban.ok_or_else(none)?;
-        let record = match ban.case {
+        // A restore keeps the ban of a case that it loses.
+        let case = match ban.case {
+            Some(case) => self.kernel.ledger.legal().case(case).await?.map(|_| case),
+            None => None,
+        };
+        let record = match case {
             Some(case) => self.case_for(caller, case).await?.id,
             None => self.identity.program(&caller.program).await?.id,
         };

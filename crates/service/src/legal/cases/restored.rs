@@ -8,6 +8,7 @@ use attestry_proof::{
     hash::Hash,
     payload::{
         Payload, Record,
+        case::CaseState,
         erasure::{ErasureOrdered, ErasureScope, MAX_FILES_ERASED},
         fields::{Digest, Salt, SubmissionId},
         succession::Succession,
@@ -169,6 +170,48 @@ impl LegalService {
         self.kernel.state_sealed(subject, &payload, (vec![], effects)).await.map(drop)
     }
 
+    /// Opens a case in each program about the downloaded work that this restore erased again, and returns those cases.
+    pub(crate) async fn follow_up_erasures(
+        &self,
+        succession: Hash,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        const NOTICE: &str = "Opened by `attestry restore`. The listed work is erased, but the cases that erased it were lost, \
+            with their deletion requests and the recipients' confirmations. To ask the recipients again, uphold this case and \
+            take it through erasure. Tell the claimants yourself, because their links no longer work.";
+        let (ledger, mut work) = (&self.kernel.ledger, BTreeMap::<String, BTreeSet<Uuid>>::new());
+        for record in self.kernel.log.journal().records()?.iter().filter(|it| it.files.is_none()) {
+            let logged = ledger.entries(record.ordered, 1).await?;
+            if logged.first().is_none_or(|entry| entry.leaf_hash != record.leaf)
+                && let Some(erased) =
+                    ledger.submission(record.submission).await?.filter(|it| it.ordered)
+                && !ledger.recipients().with_copies(erased.id, 1).await?.is_empty()
+            {
+                work.entry(erased.program).or_default().insert(erased.id);
+            }
+        }
+        let mut cases = Vec::new();
+        for (program, mut submissions) in work {
+            let id = |page| derived_id(succession, &format!("follow-up {program} {page}"));
+            for submission in submissions.clone() {
+                // A restored case, or that of an earlier restore, already follows it up.
+                let spans =
+                    ledger.parties().cases_until(submission, self.kernel.log.head().size).await?;
+                for span in spans.iter().filter(|span| span.case != id(0)) {
+                    let case = self.kernel.case_record(span.case).await?;
+                    if case.state != CaseState::Closed
+                        || !ledger.recipients().count_in(case.id).await?.is_empty()
+                    {
+                        submissions.remove(&submission);
+                    }
+                }
+            }
+            let (submissions, of) =
+                (Vec::from_iter(submissions), (program.as_str(), FALLBACK_GROUND));
+            cases.extend(self.suspend_by_cases(of, NOTICE, &submissions, id).await?);
+        }
+        Ok(cases)
+    }
+
     /// Quarantines doubtful work by a case in each program. Its legal officers end that as in any other case.
     pub(crate) async fn suspend(
         &self,
@@ -198,14 +241,14 @@ impl LegalService {
         Ok(())
     }
 
-    /// By program. What is withdrawn or being erased cannot be used anyway.
+    /// By program. What is withdrawn, lost or being erased cannot be used anyway.
     async fn doubtful_work(
         &self,
         doubtful: &Doubtful,
     ) -> Result<BTreeMap<String, BTreeSet<Uuid>>, ServiceError> {
         let (ledger, mut work) = (&self.kernel.ledger, BTreeMap::<String, BTreeSet<Uuid>>::new());
         let mut add = |record: SubmissionRecord| {
-            if !record.withdrawn && !record.ordered {
+            if !record.withdrawn && !record.ordered && !record.facts().is_lost {
                 work.entry(record.program).or_default().insert(record.id);
             }
         };

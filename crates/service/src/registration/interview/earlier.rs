@@ -12,6 +12,9 @@ use crate::{
     registration::RegistrationService,
 };
 
+/// A contractor's newest submissions that are searched for an envelope.
+const OTHERS_MAX: u32 = 200;
+
 pub use attestry_drafting::interview::earlier::{Newest, answers_of};
 
 /// What a contractor said about a submission, as far as they may still read it.
@@ -129,7 +132,34 @@ impl RegistrationService {
         caller: &KeyRecord,
         submission: Uuid,
     ) -> Result<Option<(Envelope, Vec<&'static str>)>, ServiceError> {
-        self.kernel.submission_for(caller, Action::Withdraw, submission).await?;
+        let (record, _) = self.kernel.submission_for(caller, Action::Withdraw, submission).await?;
+        if !record.facts().is_lost {
+            return self.newest_envelope(submission).await;
+        }
+        // The contractor's answers about themselves are the same in their other work.
+        for other in self
+            .kernel
+            .ledger
+            .submissions_of(record.owner, attestry_proof::size::LeafIndex(u64::MAX), OTHERS_MAX)
+            .await?
+        {
+            if let Some((envelope, omitted)) = self.newest_envelope(other.id).await? {
+                let subject = attestry_proof::payload::fields::SubmissionId(submission);
+                return Ok(Some((
+                    Envelope { subject, manifests: Vec::new(), work_period: None, ..envelope },
+                    omitted,
+                )));
+            }
+        }
+        let reason = "a restore lost it, so the service has none of its files and has recalled it from every release; nothing is \
+                      left to withdraw or erase";
+        Err(ServiceError::Malformed { what: "the submission", reason: reason.into() })
+    }
+
+    async fn newest_envelope(
+        &self,
+        submission: Uuid,
+    ) -> Result<Option<(Envelope, Vec<&'static str>)>, ServiceError> {
         let about = self.kernel.statements_about(submission).await?;
         let mut newest = about.newest().into_iter().rev();
         Ok(newest.find_map(|(_, _, payload)| {

@@ -9,6 +9,7 @@ release-for = { $count ->
    *[other] { $count } Einreichungen, für
 }
 release-name = Bezeichnung
+release-files = Dateien, ohne gelöschte Einreichungen
 release-made = Erstellt
 release-judged = Größe des Logs bei der Freigabeprüfung
 release-commitment = Commitment des Manifests

@@ -9,6 +9,7 @@ release-for = { $count ->
    *[other] { $count } submissions, for
 }
 release-name = Name
+release-files = Files, without erased submissions
 release-made = Created
 release-judged = Log size at clearance check
 release-commitment = Manifest commitment
