@@ -34,12 +34,14 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         ("cleared for", &found.cleared_for),
         ("missing", &found.missing),
     ] {
-        if !values.is_empty() && (status != "lost" || label != "missing") {
+        if !values.is_empty()
+            && (label != "missing" || !["lost", "erased", "withdrawn"].contains(&status.as_str()))
+        {
             output.line(format_args!("  {label}: {}", values.join(", ")));
         }
     }
     if status == "lost" {
-        output.line("  the service was restored from a backup that does not have it; it is recalled, and must be submitted again");
+        output.line("  the service was restored from a backup that does not have it; it is recalled, and can be submitted again unless it was taken down");
     }
     if status == "reviewed" {
         output

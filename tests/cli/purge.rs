@@ -348,6 +348,11 @@ fn what_was_held_and_is_cleared_again_stays() {
     assert_eq!((&purged["taken_back"], &purged["removed"]), (&json!([]), &json!([])), "{purged}");
     assert_eq!(purged["cleared_anew"], json!(ids), "{purged}");
     assert_eq!(names(&directory), before);
+    // Its row must not keep a purpose that was withdrawn meanwhile.
+    let narrow = ["withdraw", &ids[0], "--purpose", "training", "--yes"];
+    assert!(["cara", "carl"].iter().any(|member| scene.run(member, &narrow).code == DONE));
+    scene.run("lab", &purge).exits(DONE);
+    assert!(!fs::read_to_string(directory.join("tasks.jsonl")).unwrap().contains(&ids[0]));
     // Of two that were taken back, the one that still is goes.
     released.withdraw(&ids[1]);
     published(scene, 1);

@@ -23,6 +23,24 @@ fn has(scene: &Scene, directory: &str, id: &str) -> bool {
     scene.path(directory).join("submissions").join(id).exists()
 }
 
+/// Takes the case of a restore through erasure, until the lab is asked to delete a submission.
+fn ask_recipients_again(scene: &Scene, case: &str, submission: &str) {
+    step(scene, case, "triaged", "content-identified", &[]);
+    step(scene, case, "quarantined", "content-locked", &[]);
+    step(scene, case, "reviewing", "review-begun", &[]);
+    step(
+        scene,
+        case,
+        "upheld",
+        "decision-repeated",
+        &["--because", "It was erased before the restore."],
+    );
+    scene.run("leo", &["case", "approve", case, "--yes"]).exits(DONE);
+    step(scene, case, "remediating", "erasure-approved", &[]);
+    let requests = || scene.run("lab", &["removals", "list"]).json();
+    until("the deletion request", || requests().to_string().contains(submission).then_some(()));
+}
+
 /// After a backup, a third submission is cleared, and the lab downloads all three as release 2.0 into `lost`.
 fn released_after_backup() -> (Scene, [String; 3]) {
     let (scene, ids) = office();
@@ -120,20 +138,7 @@ fn bans_and_claims_on_lost_work_survive_and_officers_ask_the_recipients_of_erase
     }
 
     let case = restored["applied"]["follow_up"][0].as_str().unwrap();
-    step(&scene, case, "triaged", "content-identified", &[]);
-    step(&scene, case, "quarantined", "content-locked", &[]);
-    step(&scene, case, "reviewing", "review-begun", &[]);
-    step(
-        &scene,
-        case,
-        "upheld",
-        "consent-withdrawn",
-        &["--because", "It was erased before the restore."],
-    );
-    scene.run("leo", &["case", "approve", case, "--yes"]).exits(DONE);
-    step(&scene, case, "remediating", "erasure-approved", &[]);
-    let requests = || scene.run("lab", &["removals", "list"]).json();
-    until("the deletion request", || requests().to_string().contains(&released).then_some(()));
+    ask_recipients_again(&scene, case, &released);
     purge(&scene, "lab", "release", &CONFIRM);
     reaches(&scene, case, "closed");
 }
@@ -155,4 +160,69 @@ fn a_lost_download_makes_a_recipient_who_can_purge_and_confirm() {
     assert_eq!(purged["confirmed"].as_array().unwrap().len(), 1);
     let tasks = fs::read_to_string(scene.path("copy/tasks.jsonl")).unwrap();
     assert!(has(&scene, "copy", &kept) && tasks.contains(&kept) && !tasks.contains(&erased));
+}
+
+#[test]
+fn a_claim_on_a_lost_amendment_and_a_withdrawal_of_lost_work_still_count() {
+    let (scene, [amended, _, withdrawn]) = released_after_backup();
+    let text = |words: u32| {
+        (0..words).map(|at| format!("clause{} ", at * 7919 % 1009)).collect::<String>()
+    };
+    let added = scene.path("work/added.txt");
+    fs::write(&added, text(600)).unwrap();
+    fs::write(scene.path("work/large.bin"), vec![11; 200_000]).unwrap();
+    scene.amend("cara", &amended, "amended").exits(DONE);
+    quarantine(&scene, &amended);
+    scene.run("cara", &["withdraw", &withdrawn, "--yes"]).exits(DONE);
+    let (scene, restored) = after_loss(scene, &[], &SECOND);
+
+    let case = restored["applied"]["cases"][0].as_str().unwrap();
+    assert_eq!(
+        scene.run("lena", &["case", "show", case]).exits(DONE).json()["case"]["ground"],
+        "gdpr-erasure"
+    );
+    fs::write(scene.path("work/large.bin"), vec![12; 200_000]).unwrap();
+    scene.submit(&scene.url(), "again", &["--yes", "--json"]).exits(REFUSED);
+    fs::write(&added, text(620)).unwrap();
+    fs::remove_dir_all(scene.path("cara")).unwrap();
+    let edited = scene.submission_of("cara");
+    accept(&scene, "rosa", &edited);
+    let flags = || scene.run("lena", &["waive", &edited]).exits(DONE).stdout;
+    until("the flag", || flags().contains("erased-content").then_some(()));
+
+    assert_eq!(
+        scene.run("cara", &["status", &withdrawn]).exits(DONE).json()["status"],
+        "withdrawn"
+    );
+    until("the deletion request", || {
+        scene.run("lab", &["removals", "list"]).stdout.contains(&withdrawn).then_some(())
+    });
+    let pack = crate::cli::export::export(&scene, &withdrawn, "lost.zip", &[]);
+    attestry(&["verify", &pack, "--trust", &scene.trust()]).exits(DONE);
+    fs::write(scene.path("report.pdf"), &crate::cli::export::files(&pack)["report.pdf"]).unwrap();
+    let report = std::process::Command::new("pdftotext")
+        .args([&scene.at("report.pdf"), "-"])
+        .output()
+        .unwrap();
+    let report = String::from_utf8_lossy(&report.stdout);
+    assert!(
+        report.contains("lost this submission") && !report.contains("Identified by"),
+        "{report}"
+    );
+}
+
+#[test]
+fn an_erased_file_is_followed_up_and_its_contractor_cannot_lift_the_ban() {
+    let (scene, [own, _]) = office();
+    let link = scene.invite_person("operations", "legal", "cara");
+    scene.enroll("cara-officer", &link);
+    backup(&scene, &[]);
+    let file = scene.path(&format!("release/submissions/{own}/deliverable/work/large.bin"));
+    erase(&scene, &format!("{own}:{}", attestry_proof::hash::Hash::of(&fs::read(&file).unwrap())));
+    let (scene, restored) = after_loss(scene, &[], &SECOND);
+    let case = restored["applied"]["follow_up"][0].as_str().unwrap();
+    ask_recipients_again(&scene, case, &own);
+    let lift = ["ban", "lift", file.to_str().unwrap(), "--reason", "It is mine."];
+    assert!(scene.run("cara-officer", &lift).exits(REFUSED).stdout.contains("another officer"));
+    scene.run("lena", &lift).exits(DONE);
 }

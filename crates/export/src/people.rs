@@ -126,7 +126,19 @@ pub(crate) fn readable(dossier: &Dossier) -> impl Iterator<Item = (&CustodyEvent
 pub(crate) fn signature(dossier: &Dossier) -> Option<&CustodyEvent> {
     let own = Subject::Submission(dossier.index.subject.0).uri();
     let first = || dossier.custody.events.iter().find(|event| event.subject == own);
-    attestations(dossier).last().map(|(event, _)| *event).or_else(first)
+    attestations(dossier)
+        .last()
+        .map(|(event, _)| *event)
+        .or_else(|| first().filter(|_| !is_lost(dossier)))
+}
+
+/// Whether a restore lost the contractor's statements, so that the chain begins with a status by the service.
+pub(crate) fn is_lost(dossier: &Dossier) -> bool {
+    let own = Subject::Submission(dossier.index.subject.0).uri();
+    let first = dossier.custody.events.iter().find(|event| event.subject == own);
+    let statement = first.and_then(|event| dossier.evidence.statements.get(&event.index));
+    statement
+        .is_some_and(|it| it.header().content_type == attestry_proof::cose::ContentType::Status)
 }
 
 /// How the attesting key entered the log, then each earlier key of its holder.

@@ -229,7 +229,7 @@ pub enum ServiceError {
         submission: Uuid,
     },
     /// The file was erased, and is not taken again.
-    #[error("the file {sha256} was erased in a takedown and cannot be submitted again")]
+    #[error("the file {sha256} is banned by a takedown and cannot be submitted again")]
     FileErased {
         /// SHA-256 of the file.
         sha256: Hash,

@@ -87,6 +87,8 @@ pub(crate) struct Doubtful {
     pub everything: bool,
     pub programs: BTreeSet<String>,
     pub submissions: BTreeSet<Uuid>,
+    /// The ground of the claim, for those that one quarantined.
+    pub grounds: std::collections::BTreeMap<Uuid, String>,
 }
 
 /// Signs a succession with the checkpoint key, and makes the successor's first entry of it.
@@ -154,13 +156,13 @@ impl Service {
         let (released, restored) = (releases::journaled(lost), LeafIndex(succession.size));
         self.restate((lost, &released, restored), &mut recovered, &mut doubtful).await?;
         (recovered.lost_releases, recovered.lost_submissions) =
-            Box::pin(self.record_lost_work(&released, restored)).await?;
+            Box::pin(self.record_lost_work(lost, &released, restored)).await?;
         Box::pin(self.ban_again(lost, restored, &mut doubtful)).await?;
         recovered.erasures = self.legal.order_lost_erasures(leaf).await?;
         self.erase_due().await?;
         self.replay_journal().await?;
         self.legal.suspend((succession, leaf), &doubtful, &mut recovered).await?;
-        recovered.follow_up = Box::pin(self.legal.follow_up_erasures(leaf))
+        recovered.follow_up = Box::pin(self.legal.follow_up_erasures(restored, leaf))
             .await?
             .into_iter()
             .map(attestry_proof::payload::fields::SubmissionId)

@@ -51,7 +51,7 @@ const NAMED_VALUES: [(&str, &str); 11] = [
     ("Fact, maximum residual risk", "risk"),
 ];
 /// The grounds of the default takedown policy, each with a message `ground-ID`.
-const GROUNDS: [&str; 9] = [
+const GROUNDS: [&str; 10] = [
     "dmca-notice",
     "dsa-notice",
     "gdpr-erasure",
@@ -61,6 +61,7 @@ const GROUNDS: [&str; 9] = [
     "court-order",
     "retention",
     "misuse",
+    "restore",
 ];
 
 /// A language that pages speak.

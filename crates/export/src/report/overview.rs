@@ -79,6 +79,11 @@ pub(super) fn overview(document: &mut Document, dossier: &Dossier, people: &Peop
         _ => "None visible to this reader",
     };
     let mut rows: Vec<(&str, Vec<String>)> = Vec::new();
+    if crate::people::is_lost(dossier) {
+        let loss = "A restore from a backup lost this submission after it was released. Its earlier attestations, files, \
+                    reviews and cases are not in this pack.";
+        rows.push(("Lost", vec![loss.to_owned()]));
+    }
     if let Some(event) = signature {
         rows.push(("Attested by", vec![signed(people, event)]));
         rows.push(("Identified by", identification(dossier, people)));

@@ -42,6 +42,7 @@ pub fn record(document: &mut Document, dossier: &Dossier, facts: &Facts) {
         gaps => format!("Gaps before entries {gaps:?}."),
     };
     let first = dossier.custody.events.iter().find(|event| event.subject == facts.own);
+    let first = first.filter(|_| !crate::people::is_lost(dossier));
     let custodian = first.map(|event| event.signed_by.key.clone()).unwrap_or_default();
     let row = |name: &str, value: Cell| [Cell::strong(name), value];
     let mut rows = vec![

@@ -66,7 +66,8 @@ fn the_shipped_file_has_the_grounds_and_forms_that_are_promised() {
             "withdrawal",
             "court-order",
             "retention",
-            "misuse"
+            "misuse",
+            "restore"
         ]
     );
     let counter = rules.counter_form(rules.ground("dmca-notice").unwrap()).unwrap();

@@ -215,6 +215,27 @@ impl ReleaseFolder {
         path.symlink_metadata().is_ok()
     }
 
+    /// The members whose row in the list of tasks permits a purpose that the log no longer allows.
+    pub(super) fn overstated(&self, known: &Follower) -> BTreeSet<Uuid> {
+        #[derive(serde::Deserialize)]
+        struct Row {
+            submission: Uuid,
+            permitted_purposes: Vec<attestry_proof::payload::withdrawal::Purpose>,
+        }
+        let Ok(tasks) = File::open(self.path.join(attestry_verify::release::TASKS)) else {
+            return BTreeSet::new();
+        };
+        let rows = serde_json::Deserializer::from_reader(BufReader::new(tasks))
+            .into_iter::<Row>()
+            .map_while(Result::ok);
+        let permits_more = |row: &Row| {
+            known.words().get(&row.submission).is_some_and(|status| {
+                row.permitted_purposes.iter().any(|it| !status.allows(Some(*it)))
+            })
+        };
+        rows.filter(permits_more).map(|row| row.submission).collect()
+    }
+
     /// Members whose files are listed.
     pub(super) fn listed(&self) -> Result<BTreeSet<Uuid>, Failure> {
         let mut listed = BTreeSet::new();

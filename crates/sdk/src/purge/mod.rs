@@ -137,7 +137,7 @@ async fn delete_and_confirm(
     let still_requested = plan.apply_cases(client, folder.release().0).await?;
     plan.apply_holds(client, folder.release().0, &staging).await?;
     plan.require_none_staged(&staging)?;
-    let replaced = plan.replaced(client, folder.name()).await?;
+    let replaced = plan.replaced(client, &folder, &known).await?;
     let mut affected =
         [&plan.recalled[..], &plan.suspended, &plan.held, &plan.restated, &replaced].concat();
     // The rest of the release would not verify with a status that this version cannot read.

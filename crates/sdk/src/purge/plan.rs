@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use attestry_client::{Client, failure::Failure};
 use attestry_proof::size::LeafIndex;
-use attestry_verify::{Report, Verdict};
+use attestry_verify::{Report, Verdict, follow::Follower};
 use serde::Serialize;
 use uuid::Uuid;
 
-use super::staging::Staging;
+use super::{folder::ReleaseFolder, staging::Staging};
 use crate::{Error, verify::NOT_CLEARED_CODES};
 
 /// A member whose status has changed since the release. It is serialized as its ID.
@@ -75,17 +75,20 @@ impl PurgePlan {
         Ok(())
     }
 
-    /// The members that are cleared again, but with other files according to the service. They leave the list of tasks,
-    /// but are deleted only once an export has shown that.
+    /// The members that are cleared again, but with other files according to the service, or for fewer purposes. They leave
+    /// the list of tasks until an export shows what they are.
     pub(super) async fn replaced(
         &self,
         client: &Client,
-        (program, version): (&str, &str),
+        folder: &ReleaseFolder,
+        known: &Follower,
     ) -> Result<Vec<Affected>, Failure> {
+        let (program, version) = folder.name();
         if self.cleared_again.is_empty() {
             return Ok(Vec::new());
         }
         let mut unusable = BTreeSet::from_iter(client.superseded_members(program, version).await?);
+        unusable.extend(folder.overstated(known));
         unusable.extend(client.suspended_members(program, version).await?);
         Ok(self
             .cleared_again

@@ -116,9 +116,22 @@ impl IntakeService {
         submission: Uuid,
         files: &[(Hash, &Example)],
     ) -> Result<Vec<TextBan>, ServiceError> {
-        let Some(store) = self.duplicates().filter(|_| !files.is_empty()) else {
+        let bans = self.text_bans(submission, files).await?;
+        if let Some(store) = self.duplicates().filter(|_| !bans.is_empty()) {
+            store.ban_texts(&bans).await?;
+        }
+        Ok(bans)
+    }
+
+    /// What recognizes edited copies of these files.
+    pub(crate) async fn text_bans(
+        &self,
+        submission: Uuid,
+        files: &[(Hash, &Example)],
+    ) -> Result<Vec<TextBan>, ServiceError> {
+        if files.is_empty() {
             return Ok(Vec::new());
-        };
+        }
         let key = self.sketch_key().await?;
         let digests: Vec<Hash> = files.iter().map(|(file, _)| *file).collect();
         let mut bans = Vec::new();
@@ -132,7 +145,6 @@ impl IntakeService {
             }
             bans.push(TextBan { fingerprint: *fingerprint, submission, marks });
         }
-        store.ban_texts(&bans).await?;
         Ok(bans)
     }
 

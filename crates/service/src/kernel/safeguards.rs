@@ -43,16 +43,19 @@ pub(crate) enum Safeguard {
         payload: String,
         members: Vec<(KeyId, Vec<SubmissionId>)>,
     },
-    /// A case is about to erase files of a submission, or `is_claim` quarantines them. `files` are keyed fingerprints,
+    /// A case is about to erase files of a submission, or a claim on the ground `claim` quarantines them. `files` are keyed fingerprints,
     /// `texts` recognize edited copies, and `copies` are the submissions that had any at the time.
     Banned {
         case: MatterId,
         submission: SubmissionId,
-        is_claim: bool,
+        owner: Option<KeyId>,
+        claim: Option<String>,
         files: Vec<Digest>,
         texts: Vec<(Digest, Vec<i64>)>,
         copies: Vec<SubmissionId>,
     },
+    /// The entry withdraws the whole submission. Its payload is lost if the submission is.
+    Withdrawn { leaf: Digest, submission: SubmissionId },
     /// An officer lifted the ban on the file with this fingerprint.
     Lifted { file: Digest },
     /// The entry of an earlier record was not logged.
@@ -80,7 +83,9 @@ impl Safeguard {
     /// The leaf hash of the entry that it protects.
     pub(crate) const fn leaf(&self) -> Option<Hash> {
         match self {
-            Self::Statement { leaf, .. } | Self::Quarantine { leaf, .. } => Some(leaf.0),
+            Self::Statement { leaf, .. }
+            | Self::Quarantine { leaf, .. }
+            | Self::Withdrawn { leaf, .. } => Some(leaf.0),
             Self::Started { .. }
             | Self::Banned { .. }
             | Self::Lifted { .. }
@@ -189,7 +194,14 @@ impl Kernel {
             return Ok(Vec::new());
         }
         Ok(if is_event(candidate) || candidate.effects.iter().any(is_restated) {
-            vec![self.statement_record(candidate).await?]
+            let withdrawn = candidate.effects.iter().find_map(|effect| match effect {
+                Effect::Withdraw { submission, purposes: None } => Some(Safeguard::Withdrawn {
+                    leaf: Digest(candidate.leaf_hash),
+                    submission: SubmissionId(*submission),
+                }),
+                _ => None,
+            });
+            std::iter::once(self.statement_record(candidate).await?).chain(withdrawn).collect()
         } else if let Some(submission) = amended.or(self.no_longer_accepted(candidate).await?) {
             vec![Safeguard::quarantine(candidate, submission, &[submission])]
         } else {

@@ -10,7 +10,7 @@ use super::Doubtful;
 use crate::{Service, ServiceError, kernel::safeguards::Safeguard};
 
 impl Service {
-    /// Applies the journaled bans that were not lifted. A claim on lost work becomes a ban, since nothing is left to
+    /// Applies the journaled bans that were not lifted. A claim on lost files becomes a ban, since nothing is left to
     /// compare copies with, and the copies that were known become doubtful.
     pub(super) async fn ban_again(
         &self,
@@ -24,31 +24,41 @@ impl Service {
             if let Safeguard::Lifted { file } = record {
                 lifted.insert(file.0);
             }
-            let Safeguard::Banned { case, submission, is_claim, files, texts, copies } = record
+            let Safeguard::Banned { case, submission, claim, files, texts, copies, .. } = record
             else {
                 continue;
             };
-            let is_lost = self
-                .kernel
-                .ledger
-                .submission(submission.0)
-                .await?
-                .is_none_or(|it| it.opened >= restored);
-            let stands =
-                quarantined.get(&case.0).is_some_and(|listed| listed.contains(&submission.0));
-            if *is_claim && !(is_lost && stands) {
-                continue;
+            let (id, mut left_out) = (submission.0, lifted.clone());
+            let is_lost =
+                self.kernel.ledger.submission(id).await?.is_none_or(|it| it.opened >= restored);
+            if let Some(ground) = claim {
+                if !doubtful.submissions.contains(&id)
+                    || quarantined.get(&case.0).is_none_or(|listed| !listed.contains(&id))
+                {
+                    continue;
+                }
+                doubtful.grounds.entry(id).or_insert_with(|| ground.clone());
+                // The case that suspends the submission again blocks copies of the files that are still there.
+                if !is_lost {
+                    left_out.extend(
+                        self.intake
+                            .file_fingerprints(&self.kernel.vault.content_of(id).await?.0)
+                            .await?,
+                    );
+                }
             }
             let files = Vec::from_iter(
-                files.iter().map(|file| file.0).filter(|file| !lifted.contains(file)),
+                files.iter().map(|file| file.0).filter(|file| !left_out.contains(file)),
             );
             let is_new = store.bans(&files).await?.len() < files.len();
-            doubtful.submissions.extend(copies.iter().filter(|_| is_lost && is_new).map(|id| id.0));
+            doubtful.submissions.extend(
+                copies.iter().filter(|_| is_new && (is_lost || claim.is_some())).map(|copy| copy.0),
+            );
             store.ban(case.0, &files).await?;
-            let texts = texts.iter().filter(|(file, _)| !lifted.contains(&file.0));
+            let texts = texts.iter().filter(|(file, _)| !left_out.contains(&file.0));
             let texts = texts.map(|(file, marks)| TextBan {
                 fingerprint: file.0,
-                submission: submission.0,
+                submission: id,
                 marks: marks.clone(),
             });
             store.ban_texts(&Vec::from_iter(texts)).await?;

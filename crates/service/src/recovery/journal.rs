@@ -52,6 +52,22 @@ impl Safeguards {
         origins
     }
 
+    /// The keys that submitted a banned file, given by its fingerprint.
+    pub(crate) fn owners_of_banned(
+        &self,
+        fingerprint: Hash,
+    ) -> Vec<attestry_proof::key::Thumbprint> {
+        let owner = |record: &Safeguard| match record {
+            Safeguard::Banned { owner, files, .. }
+                if files.iter().any(|file| file.0 == fingerprint) =>
+            {
+                owner.map(|key| key.0)
+            }
+            _ => None,
+        };
+        self.records.iter().filter_map(owner).collect()
+    }
+
     /// Whether it was being written by the time that the ledger ends.
     ///
     /// # Errors

@@ -98,9 +98,14 @@ impl Service {
     /// Returns how many releases and submissions are lost.
     pub(super) async fn record_lost_work(
         &self,
+        records: &[Safeguard],
         releases: &BTreeMap<Uuid, Journaled<'_>>,
         restored: LeafIndex,
     ) -> Result<(u64, u64), ServiceError> {
+        let withdrawn = BTreeSet::from_iter(records.iter().filter_map(|record| match record {
+            Safeguard::Withdrawn { submission, .. } => Some(submission.0),
+            _ => None,
+        }));
         let (mut lost_releases, mut lost_work) = (0, BTreeSet::new());
         for (id, release) in releases {
             if !self.releases.is_lost(*id).await? {
@@ -111,7 +116,14 @@ impl Service {
                 match self.kernel.ledger.submission(*submission).await? {
                     Some(record) if record.opened < restored => continue,
                     Some(_) => {}
-                    None => self.record_lost_submission(*submission, *owner).await?,
+                    None => {
+                        self.record_lost_submission(
+                            *submission,
+                            *owner,
+                            withdrawn.contains(submission),
+                        )
+                        .await?
+                    }
                 }
                 self.clearance.publish_status(*submission).await?;
                 lost_work.insert(*submission);
@@ -125,6 +137,7 @@ impl Service {
         &self,
         submission: Uuid,
         owner: Thumbprint,
+        is_withdrawn: bool,
     ) -> Result<(), ServiceError> {
         // Without an owner there can be no record. The release's recall still covers the work.
         if self.kernel.ledger.key(owner).await?.is_none() {
@@ -147,7 +160,8 @@ impl Service {
             submission,
             word: PublicWord { status, purposes: PurposeSet::default() },
         };
-        let changes = (vec![opens], vec![published]);
+        let withdrawal = is_withdrawn.then_some(Effect::Withdraw { submission, purposes: None });
+        let changes = (vec![opens], std::iter::once(published).chain(withdrawal).collect());
         self.kernel.log_status(now.timestamp(), Announcement::new(body)?, changes).await.map(drop)
     }
 
@@ -155,7 +169,8 @@ impl Service {
     async fn notify_contractors(&self, submissions: &BTreeSet<Uuid>) -> Result<(), ServiceError> {
         let mut lists = BTreeMap::<Uuid, Vec<String>>::new();
         for id in submissions {
-            if let Some(record) = self.kernel.ledger.submission(*id).await?
+            if let Some(record) =
+                self.kernel.ledger.submission(*id).await?.filter(|it| !it.withdrawn)
                 && let Some(person) = self.kernel.key(record.owner).await?.person
             {
                 lists.entry(person).or_default().push(format!("  {id}"));
@@ -164,8 +179,8 @@ impl Service {
         for (person, list) in lists {
             let body = format!(
                 "The service was restored from a backup that does not have these submissions of yours:\n\n{}\n\n\
-                 They are recalled from the releases that had them. To take part with this work, submit it again, unless you\n\
-                 withdrew it or it was taken down.\n",
+                 They are recalled from the releases that had them. To take part with this work, submit it again, unless it\n\
+                 was taken down.\n",
                 list.join("\n")
             );
             self.queue_mail(
@@ -203,6 +218,10 @@ impl Service {
             if self.releases.is_lost(*id).await?
                 && let Some(release) = self.kernel.ledger.uses().release_with(*id).await?
             {
+                // A member that this restore suspends must not be announced as recalled first.
+                for member in members.keys() {
+                    self.clearance.publish_status(*member).await?;
+                }
                 self.releases
                     .notify_of_loss(&release, &Vec::from_iter(members.keys().copied()))
                     .await?;

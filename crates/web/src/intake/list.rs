@@ -125,6 +125,7 @@ async fn row(
         "quarantined" if has_responded(app, key, record).await => ("next-countered", None),
         "quarantined" => ("next-case", Some(("next-case-go", "#cases"))),
         _ if must_preserve || state == "held" => ("next-preserve", None),
+        "lost" => ("next-lost", None),
         _ => ("next-nothing", None),
     };
     Ok(Row {

@@ -214,7 +214,7 @@ impl Check<'_> {
         let Ok(id) = Uuid::from_slice(&row.id) else { return Ok(()) };
         if let Some(mut standing) = self.standing(id).await? {
             if is_lost {
-                standing.opened_by_service(row.opened);
+                standing.opened_by_service(row.opened, row.standing.withdrawn);
             }
             for problem in standing.problems(&row.standing) {
                 self.findings.report(place(), problem);

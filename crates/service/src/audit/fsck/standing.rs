@@ -79,8 +79,9 @@ impl Standing {
         }
     }
 
-    /// Takes into account that no person made the first statement.
-    pub fn opened_by_service(&mut self, index: i64) {
+    /// Takes into account that no person made the first statement, and that a withdrawal may be lost.
+    pub fn opened_by_service(&mut self, index: i64, is_withdrawn: bool) {
+        self.withdrawn |= is_withdrawn;
         self.said = self.said.max(index);
     }
 

@@ -8,7 +8,7 @@ use attestry_proof::{
     manifest::Role,
     payload::{
         case::CaseChannel,
-        fields::{Digest, SubmissionId},
+        fields::{Digest, KeyId, SubmissionId},
         flags::Flag,
     },
     size::LeafIndex,
@@ -91,18 +91,22 @@ impl ClearanceService {
         let flagged = |(submission, sha256)| FlaggedFile { submission, sha256, flag, other, since };
         let flags: Vec<FlaggedFile> = copies.map(flagged).collect();
         let holders = BTreeSet::from_iter(flags.iter().map(|it| it.submission));
-        self.journal_ban((order.case, id, false), &fingerprints, texts, &holders)?;
+        self.journal_ban((order.case, id, None), &fingerprints, texts, &holders).await?;
         self.intake.flag(flags).await
     }
 
     /// Journals what recognizes banned or claimed files, because a restore may lose the files themselves.
-    pub(super) fn journal_ban(
+    async fn journal_ban(
         &self,
-        (case, submission, is_claim): (Uuid, Uuid, bool),
+        (case, submission, claim): (Uuid, Uuid, Option<String>),
         fingerprints: &[Hash],
         texts: Vec<TextBan>,
         copies: &BTreeSet<Uuid>,
     ) -> Result<(), ServiceError> {
+        if fingerprints.is_empty() {
+            return Ok(());
+        }
+        let owner = self.kernel.ledger.submission(submission).await?.map(|it| KeyId(it.owner));
         let mut texts =
             Vec::from_iter(texts.into_iter().map(|it| (Digest(it.fingerprint), it.marks)));
         let mut copies = Vec::from_iter(copies.iter().copied().map(SubmissionId));
@@ -110,15 +114,13 @@ impl ClearanceService {
             Vec::from_iter(fingerprints.chunks(FILES_PER_RECORD).map(|files| Safeguard::Banned {
                 case: SubmissionId(case),
                 submission: SubmissionId(submission),
-                is_claim,
+                owner,
+                claim: claim.clone(),
                 files: files.iter().copied().map(Digest).collect(),
                 texts: std::mem::take(&mut texts),
                 copies: std::mem::take(&mut copies),
             }));
-        if !records.is_empty() {
-            Safeguard::append_to(self.kernel.log.journal(), &records)?;
-        }
-        Ok(())
+        Ok(Safeguard::append_to(self.kernel.log.journal(), &records)?)
     }
 
     /// Whether a third party objects, rather than the contractor withdrawing or a retention period ending.
@@ -254,12 +256,40 @@ impl ClearanceService {
         target: &ConcernedSubmission,
         is_objection: bool,
     ) -> Result<BTreeSet<(Uuid, Hash)>, ServiceError> {
+        self.find_copies(target, is_objection, None).await
+    }
+
+    /// The same. With the case of a claim, it also journals what recognizes further copies.
+    pub(super) async fn find_copies(
+        &self,
+        target: &ConcernedSubmission,
+        is_objection: bool,
+        claim: Option<Uuid>,
+    ) -> Result<BTreeSet<(Uuid, Hash)>, ServiceError> {
         let bannable = if is_objection { self.bannable(target).await? } else { Vec::new() };
         let reach = Reach::of_erasure(is_objection);
         let (contents, files) = self.files_to_compare((target, &bannable), reach).await?;
         let examined = self.examine((target.submission, &contents), &files, reach).await?;
         let erased = Erased { contents: &contents, bannable: &bannable, examined: &examined };
-        self.copies_of(target, is_objection, erased).await
+        let copies = self.copies_of(target, is_objection, erased).await?;
+        if let Some(case) = claim {
+            let texts = examined
+                .iter()
+                .filter(|it| bannable.binary_search(&it.file).is_ok())
+                .map(|it| (it.file, &it.text));
+            let texts = self.intake.text_bans(target.submission, &Vec::from_iter(texts)).await?;
+            let about =
+                (case, target.submission, Some(self.kernel.case_record(case).await?.ground));
+            let holders = copies.iter().map(|(copy, _)| *copy).collect();
+            self.journal_ban(
+                about,
+                &self.intake.file_fingerprints(&bannable).await?,
+                texts,
+                &holders,
+            )
+            .await?;
+        }
+        Ok(copies)
     }
 
     /// Those of these files that are copies of banned text and not flagged as erased yet, each with the submission

@@ -66,31 +66,14 @@ impl ClearanceService {
 
     async fn copies_of_claimed(&self, claim: Claim) -> Result<BTreeSet<Uuid>, ServiceError> {
         let Some(target) = self.target_of(claim).await? else { return Ok(BTreeSet::new()) };
-        let find = async {
-            let copies = self
-                .copies_to_list(&target, true)
-                .await?
-                .into_iter()
-                .map(|(copy, _)| copy)
-                .collect();
-            let at =
-                self.kernel.ledger.committed_at(&[claim.since]).await?.pop().flatten().unwrap_or(0)
-                    / 1000;
-            if self.kernel.now() - at < JOURNALED_WITHIN_S {
-                let files = self.intake.file_fingerprints(&self.bannable(&target).await?).await?;
-                self.journal_ban(
-                    (claim.case, claim.submission, true),
-                    &files,
-                    Vec::new(),
-                    &copies,
-                )?;
-            }
-            Ok::<_, ServiceError>(copies)
-        };
-        match Box::pin(find).await {
+        let at =
+            self.kernel.ledger.committed_at(&[claim.since]).await?.pop().flatten().unwrap_or(0)
+                / 1000;
+        let new = (self.kernel.now() - at < JOURNALED_WITHIN_S).then_some(claim.case);
+        match self.find_copies(&target, true, new).await {
             // Its erasure has flagged the copies.
             Err(_) if self.is_destroyed(claim.submission).await? => Ok(BTreeSet::new()),
-            copies => copies,
+            copies => Ok(copies?.into_iter().map(|(copy, _)| copy).collect()),
         }
     }
 

@@ -14,7 +14,7 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::suspension::{FALLBACK_GROUND, derived_id};
+use super::suspension::derived_id;
 use crate::{ServiceError, kernel::authorize::Action, legal::LegalService};
 
 const GROUND: &str = "misuse";
@@ -99,10 +99,11 @@ impl LegalService {
             return Ok(());
         };
         let Payload::KeyRevoked(said) = Payload::parse(&bytes, false)? else { return Ok(()) };
-        let policies = self.kernel.policies();
-        let rules = policies.takedown().filter(|_| said.body().reason == RevocationReason::Misuse);
-        let Some(rules) = rules else { return Ok(()) };
-        let ground = if rules.ground(GROUND).is_some() { GROUND } else { FALLBACK_GROUND };
+        if said.body().reason != RevocationReason::Misuse
+            || self.kernel.policies().takedown().is_none()
+        {
+            return Ok(());
+        }
         let mut holders = vec![(record.program.clone(), key)];
         if self.identity.has_proven_address(key).await? {
             for other in self.other_records(key).await?.iter().filter_map(|it| it.keys.last()) {
@@ -134,7 +135,7 @@ impl LegalService {
             );
             let of = if holder == key { String::new() } else { format!(" {holder}") };
             let id = |page| derived_id(leaf, &format!("misuse {page}{of}"));
-            self.suspend_by_cases((&program, ground), &notice, &work, id).await?;
+            self.suspend_by_cases((&program, GROUND), &notice, &work, id).await?;
         }
         Ok(())
     }

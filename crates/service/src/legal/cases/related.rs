@@ -117,7 +117,17 @@ impl LegalService {
         let holders = self.intake.holders(record, &[sha256], u32::MAX).await?;
         let mut interested = Vec::from_iter(holders.into_iter().map(|(holder, _)| holder));
         interested.extend(self.concerned_by(record).await?.iter().map(|it| it.submission));
-        if self.owns_any(caller, &interested).await? {
+        let mut is_own = self.owns_any(caller, &interested).await?;
+        if case != ban.case {
+            for owner in crate::recovery::Safeguards::read(self.kernel.log.journal())?
+                .owners_of_banned(ban.fingerprint)
+            {
+                if let Some(owner) = self.kernel.ledger.key(owner).await? {
+                    is_own |= self.identity.is_same_person(caller, &owner).await?;
+                }
+            }
+        }
+        if is_own {
             return Err(ServiceError::Forbidden(Box::new(crate::kernel::authorize::Refusal {
                 action: Action::HandleCases,
                 bundle: self.kernel.policies().digest(),

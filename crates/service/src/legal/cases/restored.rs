@@ -22,7 +22,7 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::suspension::{FALLBACK_GROUND, derived_id};
+use super::suspension::derived_id;
 use crate::{
     ServiceError,
     kernel::genesis::timestamp,
@@ -31,6 +31,7 @@ use crate::{
 };
 
 const PAGE: u32 = 1_000;
+const GROUND: &str = "restore";
 
 impl LegalService {
     /// Writes the orders that the ledger has journaled to a journal that lacks them, as a new guard's does.
@@ -170,46 +171,80 @@ impl LegalService {
         self.kernel.state_sealed(subject, &payload, (vec![], effects)).await.map(drop)
     }
 
-    /// Opens a case in each program about the downloaded work that this restore erased again, and returns those cases.
+    /// Opens a case in each program about the downloaded content that this restore erased again, and returns those cases.
     pub(crate) async fn follow_up_erasures(
         &self,
+        restored: LeafIndex,
         succession: Hash,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        const NOTICE: &str = "Opened by `attestry restore`. The listed work is erased, but the cases that erased it were lost, \
+        const NOTICE: &str = "Opened by `attestry restore`. The listed content is erased, but the cases that erased it were lost, \
             with their deletion requests and the recipients' confirmations. To ask the recipients again, uphold this case and \
             take it through erasure. Tell the claimants yourself, because their links no longer work.";
-        let (ledger, mut work) = (&self.kernel.ledger, BTreeMap::<String, BTreeSet<Uuid>>::new());
-        for record in self.kernel.log.journal().records()?.iter().filter(|it| it.files.is_none()) {
+        let (ledger, mut erased) = (&self.kernel.ledger, BTreeSet::new());
+        for record in self.kernel.log.journal().records()? {
             let logged = ledger.entries(record.ordered, 1).await?;
-            if logged.first().is_none_or(|entry| entry.leaf_hash != record.leaf)
-                && let Some(erased) =
-                    ledger.submission(record.submission).await?.filter(|it| it.ordered)
-                && !ledger.recipients().with_copies(erased.id, 1).await?.is_empty()
+            erased.extend(
+                logged
+                    .first()
+                    .is_none_or(|entry| entry.leaf_hash != record.leaf)
+                    .then_some(record.submission),
+            );
+        }
+        let mut content = BTreeMap::<String, Vec<ConcernedSubmission>>::new();
+        for submission in erased {
+            let Some(record) = ledger.submission(submission).await? else { continue };
+            if ledger.recipients().with_copies(submission, 1).await?.is_empty()
+                || self.is_followed_up(submission, restored).await?
             {
-                work.entry(erased.program).or_default().insert(erased.id);
+                continue;
+            }
+            let files = match record.ordered {
+                true => None,
+                false => Some(Vec::from_iter(
+                    self.kernel
+                        .statements_about(submission)
+                        .await?
+                        .erased_files
+                        .into_iter()
+                        .take(MAX_FILES_ERASED),
+                )),
+            };
+            if files.as_ref().is_none_or(|files| !files.is_empty()) {
+                content
+                    .entry(record.program)
+                    .or_default()
+                    .push(ConcernedSubmission { submission, files });
             }
         }
         let mut cases = Vec::new();
-        for (program, mut submissions) in work {
+        for (program, content) in content {
             let id = |page| derived_id(succession, &format!("follow-up {program} {page}"));
-            for submission in submissions.clone() {
-                // A restored case, or that of an earlier restore, already follows it up.
-                let spans =
-                    ledger.parties().cases_until(submission, self.kernel.log.head().size).await?;
-                for span in spans.iter().filter(|span| span.case != id(0)) {
-                    let case = self.kernel.case_record(span.case).await?;
-                    if case.state != CaseState::Closed
-                        || !ledger.recipients().count_in(case.id).await?.is_empty()
-                    {
-                        submissions.remove(&submission);
-                    }
-                }
-            }
-            let (submissions, of) =
-                (Vec::from_iter(submissions), (program.as_str(), FALLBACK_GROUND));
-            cases.extend(self.suspend_by_cases(of, NOTICE, &submissions, id).await?);
+            cases.extend(self.suspend_content((&program, GROUND), NOTICE, &content, id).await?);
         }
         Ok(cases)
+    }
+
+    /// Whether a restored case about a submission is still open, or an earlier restore's case has asked its recipients.
+    async fn is_followed_up(
+        &self,
+        submission: Uuid,
+        restored: LeafIndex,
+    ) -> Result<bool, ServiceError> {
+        for span in self
+            .kernel
+            .ledger
+            .parties()
+            .cases_until(submission, attestry_proof::size::TreeSize(restored.0))
+            .await?
+        {
+            let case = self.kernel.case_record(span.case).await?;
+            let has_asked = case.ground == GROUND
+                && !self.kernel.ledger.recipients().count_in(case.id).await?.is_empty();
+            if case.state != CaseState::Closed || has_asked {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Quarantines doubtful work by a case in each program. Its legal officers end that as in any other case.
@@ -229,11 +264,12 @@ impl LegalService {
             "Opened by `attestry restore`: {succession}. {reason}, so the listed work is suspended. \
              Check it against your own records, and repeat what was lost. To release all of it, \
              reject this case and close it. To release a part, take a step with a list of what \
-             stays suspended."
+             stays suspended. Recipients keep their copies meanwhile, also of lost versions whose \
+             files were erased."
         );
-        for (program, submissions) in self.doubtful_work(doubtful).await? {
-            let (work, of) = (Vec::from_iter(submissions), (program.as_str(), FALLBACK_GROUND));
-            let id = |page| derived_id(leaf, &format!("suspension {program} {page}"));
+        for ((program, ground), submissions) in self.doubtful_work(doubtful).await? {
+            let (work, of) = (Vec::from_iter(submissions), (program.as_str(), ground));
+            let id = |page| derived_id(leaf, &format!("suspension {program} {ground} {page}"));
             let cases = self.suspend_by_cases(of, &notice, &work, id).await?;
             recovered.suspended += work.len() as u64;
             recovered.cases.extend(cases.into_iter().map(SubmissionId));
@@ -241,15 +277,20 @@ impl LegalService {
         Ok(())
     }
 
-    /// By program. What is withdrawn, lost or being erased cannot be used anyway.
-    async fn doubtful_work(
+    /// By program and ground. Work that a lost claim quarantined keeps the claim's ground, and so blocks its copies. What is
+    /// withdrawn or being erased cannot be used anyway.
+    async fn doubtful_work<'a>(
         &self,
-        doubtful: &Doubtful,
-    ) -> Result<BTreeMap<String, BTreeSet<Uuid>>, ServiceError> {
-        let (ledger, mut work) = (&self.kernel.ledger, BTreeMap::<String, BTreeSet<Uuid>>::new());
+        doubtful: &'a Doubtful,
+    ) -> Result<BTreeMap<(String, &'a str), BTreeSet<Uuid>>, ServiceError> {
+        let (ledger, mut work) = (&self.kernel.ledger, BTreeMap::<_, BTreeSet<Uuid>>::new());
         let mut add = |record: SubmissionRecord| {
-            if !record.withdrawn && !record.ordered && !record.facts().is_lost {
-                work.entry(record.program).or_default().insert(record.id);
+            let ground = doubtful.grounds.get(&record.id).map(String::as_str);
+            if !record.withdrawn && !record.ordered && (ground.is_some() || !record.facts().is_lost)
+            {
+                work.entry((record.program, ground.unwrap_or(GROUND)))
+                    .or_default()
+                    .insert(record.id);
             }
         };
         for id in &doubtful.submissions {

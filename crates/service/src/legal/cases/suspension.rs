@@ -10,7 +10,7 @@ use crate::{ServiceError, kernel::own_ids::own_id, legal::LegalService};
 /// Submissions in one case: as many as an officer's list can name.
 const SUSPENDED_MAX: usize = 100_000;
 /// Every policy bundle has this ground.
-pub(super) const FALLBACK_GROUND: &str = "withdrawal";
+const FALLBACK_GROUND: &str = "withdrawal";
 
 /// An ID that a repeated attempt derives again from the entry that is its cause.
 pub(super) fn derived_id(cause: Hash, purpose: &str) -> Uuid {
@@ -28,11 +28,25 @@ impl LegalService {
         submissions: &[Uuid],
         id: impl Fn(usize) -> Uuid,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        let mut cases = Vec::new();
-        for (number, some) in submissions.chunks(SUSPENDED_MAX).enumerate() {
+        let whole =
+            submissions.iter().map(|id| ConcernedSubmission { submission: *id, files: None });
+        self.suspend_content((program, ground), notice, &Vec::from_iter(whole), id).await
+    }
+
+    /// The same for a list that may name single files. A ground that the policy lacks is replaced.
+    pub(super) async fn suspend_content(
+        &self,
+        (program, ground): (&str, &str),
+        notice: &str,
+        content: &[ConcernedSubmission],
+        id: impl Fn(usize) -> Uuid,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        let is_known =
+            self.kernel.policies().takedown().is_some_and(|rules| rules.ground(ground).is_some());
+        let (ground, mut cases) = (if is_known { ground } else { FALLBACK_GROUND }, Vec::new());
+        for (number, some) in content.chunks(SUSPENDED_MAX).enumerate() {
             let case = id(number);
             if self.kernel.ledger.legal().case(case).await?.is_none() {
-                let whole = |id: &Uuid| ConcernedSubmission { submission: *id, files: None };
                 let new = NewCase {
                     program: program.to_owned(),
                     ground: ground.to_owned(),
@@ -40,7 +54,7 @@ impl LegalService {
                     entered: None,
                     notice: Some(notice.as_bytes().to_vec()),
                     link: None,
-                    concerned: some.iter().map(whole).collect(),
+                    concerned: some.to_vec(),
                     marks: Vec::new(),
                 };
                 self.state_opened(case, new).await?;

@@ -24,7 +24,7 @@ const CLAIMS: &str =
     CROSS JOIN case_submissions ON case_submissions.submission = submissions.id AND locked = 1
     CROSS JOIN cases ON cases.id = case_id
     WHERE quarantined > 0 AND erased_index IS NULL AND channel NOT IN ('withdrawal', 'retention')
-        AND ground NOT IN ('withdrawal', 'retention', 'misuse')";
+        AND ground NOT IN ('withdrawal', 'retention', 'misuse', 'restore')";
 
 /// The list may have changed since the caller read it.
 const SPARE: &str = "INSERT INTO spared_releases (case_id, submission, release)

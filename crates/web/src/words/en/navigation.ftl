@@ -40,7 +40,7 @@ unstaffed-next-blocked = An answer or a file blocks clearance. Correct it, or wi
 unstaffed-blocked = This work cannot be cleared until the contractor corrects the answer. Accepting it does not clear it, and the program has no legal officer to waive the flag.
 unstaffed-blocked-own = Your work cannot be cleared as it is. If an answer is wrong, correct it. Otherwise, withdraw the submission or contact the administrator: the program has no legal officer to grant an exception.
 unstaffed-warning = Because of these answers your work will not be cleared unless you correct a mistaken answer. If the answers are true, submitting may breach your obligations. Your files are not stored until you sign.
-unstaffed-ban = This file was erased in a takedown and cannot be submitted again. Remove it:
+unstaffed-ban = This file is banned by a takedown and cannot be submitted again. Remove it:
 unstaffed-invite = Invite a legal officer to decide.
 unstaffed-erase = Erasure requires two legal officers, and this program does not have two yet. Your request is recorded and waits until the administrator has appointed them.
 

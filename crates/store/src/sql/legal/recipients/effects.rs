@@ -96,15 +96,20 @@ async fn ask_of(
     Ok(())
 }
 
-/// Nothing is taken down any more: nobody need remove anything.
+/// Ends a case's deletion requests, unless the case is about a withdrawal of the whole submission, which still stands.
 pub(in crate::sql) async fn let_go(
     connection: &mut Connection,
     case: Uuid,
 ) -> Result<(), StoreError> {
-    db::query("DELETE FROM case_recipients WHERE case_id = ?")
-        .bind(case.as_bytes().as_slice())
-        .execute(connection)
-        .await?;
+    db::query(
+        "DELETE FROM case_recipients WHERE case_id = ?1 AND NOT EXISTS (SELECT 1 FROM cases
+         CROSS JOIN case_submissions ON case_submissions.case_id = cases.id
+         CROSS JOIN submissions ON submissions.id = case_submissions.submission
+         WHERE cases.id = ?1 AND channel = 'withdrawal' AND withdrawn = 1)",
+    )
+    .bind(case.as_bytes().as_slice())
+    .execute(connection)
+    .await?;
     Ok(())
 }
 
