@@ -209,9 +209,10 @@ fn a_successor_keeps_what_the_journal_has_and_is_followed_and_verified() {
     fails(on(home, "restore", &SECOND[..2]), REFUSED, "--successor ORIGIN --yes");
     assert!(!home.join("log").exists());
     let restored = on(home, "restore", &SECOND).exits(DONE).json();
+    let follow_up = restored["applied"]["follow_up"][0].as_str().unwrap();
     let applied = json!({
         "withdrawals": 1, "holds": 1, "hold_releases": 0, "revocations": 2, "enrollments": 1,
-        "erasures": 2, "suspended": 0, "cases": [],
+        "erasures": 2, "suspended": 0, "cases": [], "follow_up": [follow_up],
     });
     assert_eq!((&restored["applied"], &restored["succession"]["size"]), (&applied, &size));
     on(home, "fsck", &["--files"]).exits(DONE);

@@ -424,7 +424,7 @@ mod tests {
         add("flags-hire", Hire::ALL.iter().map(|it| it.as_str()).collect());
         add("flags-consent", vec!["refused", "not-asked"]);
         for group in ["work", "state", "state-means"] {
-            add(group, vec!["held"]);
+            add(group, vec!["held", "lost"]);
         }
         add("side", vec!["request", "deliverable"]);
         let reached = "no-address no-letter waiting not-delivered told unanswered acknowledged";

@@ -68,7 +68,9 @@ fn tell(case: &OwnCaseInfo, output: &Output) {
     output.line(format_args!("  {} ({})", super::names::case(&case.state), case.source));
     output.line(match (case.concerned, case.locked) {
         (false, _) => "  it no longer affects your submission",
-        (true, true) => "  this case quarantines your submission: only legal officers can read what is not erased",
+        (true, true) => {
+            "  your submission is quarantined: only legal officers can read what is not erased"
+        }
         (true, false) => "  this case does not quarantine your submission",
     });
     for entry in &case.history {
