@@ -5,7 +5,10 @@ use std::{
     process::ExitCode,
 };
 
-use attestry_api::legal::packs::{CombinedPackRequest, PackSubject};
+use attestry_api::legal::{
+    matters::CLAIMANT,
+    packs::{CombinedPackRequest, PackSubject},
+};
 use attestry_proof::{
     cose::Subject,
     format::{Feature, FormatVersion},
@@ -15,7 +18,6 @@ use attestry_proof::{
 use attestry_sdk::statements::pack_path;
 use attestry_terminal::show_progress;
 use indicatif::{ProgressBar, ProgressStyle};
-use tempfile::NamedTempFile;
 use uuid::Uuid;
 
 use super::{
@@ -31,7 +33,7 @@ pub struct Arguments {
     /// Submission ID. Several give one combined pack.
     #[arg(group = "of", value_name = "SUBJECT")]
     subjects: Vec<Uuid>,
-    /// Export the submissions of this takedown case.
+    /// Export this takedown case. For legal and for claimant, that is the response package, with the whole matter.
     #[arg(long, group = "of", value_name = "ID")]
     case: Option<Uuid>,
     /// Export the submissions under this legal hold.
@@ -52,7 +54,7 @@ pub struct Arguments {
     /// Include the submissions' files.
     #[arg(long)]
     natives: bool,
-    /// Whom the pack is for: legal, auditor, contractor, reviewer, consumer or public. What they may
+    /// Whom the pack is for: legal, auditor, contractor, reviewer, consumer or public; with --case, also claimant. What they may
     /// not see is withheld, and stays verifiable by its hash [default: contractor with --person,
     /// otherwise legal].
     #[arg(long, value_name = "READER", visible_alias = "for")]
@@ -86,18 +88,7 @@ impl Arguments {
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let out = &arguments.out;
-    if out.exists() {
-        return Err(Failure::usage(format!(
-            "{} already exists and will not be overwritten",
-            out.display()
-        )));
-    }
-    let folder = out.parent().filter(|parent| !parent.as_os_str().is_empty());
-    let folder = folder.unwrap_or_else(|| Path::new("."));
-    let unusable = |error: std::io::Error| Failure::usage(format!("{}: {error}", out.display()));
-    // Beside its place, so that it is moved there in one step, and for its owner alone.
-    let pack = tempfile::Builder::new().prefix(".attestry-").suffix(".zip").tempfile_in(folder);
-    let pack: NamedTempFile = pack.map_err(unusable)?;
+    let pack = super::new_file::NewFile::at(out)?;
     let is_shown_all = Reader::parse(arguments.reader()).is_some_and(Reader::is_shown_all);
     let (bytes, submissions, omits_originals, format) = block_on(async {
         let client = arguments.caller.connect().await?.for_purpose(&arguments.purpose);
@@ -124,11 +115,14 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
                 bar.set_length(total);
                 bar.set_position(arrived);
             };
-            let bytes = client.combined_pack_in(format, &request, pack.as_file(), show).await;
+            let bytes = client
+                .combined_pack_with(arguments.at.is_none(), format, &request, pack.as_file(), show)
+                .await;
             bar.finish_and_clear();
             bytes?
         };
-        let submissions = require_asked(arguments, at, (pack.path(), client.pin()?), output)?;
+        let submissions =
+            require_asked(arguments, at, (pack.temporary_path(), client.pin()?), output)?;
         // Only a combined pack has a place for them.
         let omits_originals = match arguments.subjects[..] {
             [subject] if natives && is_shown_all => {
@@ -139,8 +133,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         };
         Ok((bytes, submissions, omits_originals, format))
     })?;
-    pack.as_file().sync_all().map_err(unusable)?;
-    pack.persist_noclobber(out).map_err(|error| unusable(error.error))?;
+    let has_matter = zip::ZipArchive::new(pack.as_file())
+        .is_ok_and(|it| it.index_for_name("matter/response.pdf").is_some());
+    pack.keep()?;
     output.good(format_args!("{}: {bytes} bytes, verified offline", out.display()));
     let withheld = if is_shown_all {
         "no statement is withheld, so it shows legal holds and cases; --redact-for names another reader"
@@ -149,6 +144,12 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     };
     let noun = if submissions == 1 { "submission" } else { "submissions" };
     output.line(format_args!("  {submissions} {noun}, for {}: {withheld}", arguments.reader()));
+    if has_matter {
+        output
+            .line("  start with matter/response.pdf, which also lists what the package leaves out");
+    } else if arguments.case.is_some() {
+        output.line("  it does not have the letter, the exposure or the certificate; those need --for legal or --for claimant, without --at");
+    }
     if omits_originals {
         output.line(
             "  not in this pack: the original files of its portal draft, which are still stored; \
@@ -209,7 +210,10 @@ fn require_asked(
     if !report.verified {
         return Err(refused("not verified"));
     }
-    match is_asked && reader == Some(arguments.reader()) && at.is_none_or(|at| at == size) {
+    // The claimant gets the public record of each submission.
+    let asked =
+        if arguments.reader() == CLAIMANT { Reader::Public.as_str() } else { arguments.reader() };
+    match is_asked && reader == Some(asked) && at.is_none_or(|at| at == size) {
         true => Ok(count),
         false => Err(refused("not the requested audit pack")),
     }

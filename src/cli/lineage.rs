@@ -21,11 +21,14 @@ const SHOWN_MAX: usize = 20;
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Submission ID: show the releases that contain it and the runs that used it.
-    #[arg(required_unless_present = "run")]
+    #[arg(required_unless_present_any = ["run", "model"])]
     submission: Option<Uuid>,
     /// Run name, as the consumer recorded it: show the releases and submissions that it used.
     #[arg(long, value_name = "ID", conflicts_with = "submission")]
     run: Option<String>,
+    /// Model name, in any capitals: show its runs, and the releases and submissions that they used.
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["submission", "run"])]
+    model: Option<String>,
     /// Write the lineage as a diagram (SVG).
     #[arg(long, value_name = "FILE")]
     svg: Option<PathBuf>,
@@ -42,11 +45,14 @@ pub(super) struct Touched {
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let drawn = match (&arguments.run, arguments.submission) {
-        (Some(run), _) => {
-            let found = block_on(async { used_by(&arguments.caller.connect().await?, run).await })?;
-            tell_run(run, &found, output);
-            output.json(&serde_json::json!({ "run": run, "uses": found }));
+    let drawn = match (arguments.run.as_ref().or(arguments.model.as_ref()), arguments.submission) {
+        (Some(name), _) => {
+            let kind = if arguments.model.is_some() { "model" } else { "run" };
+            let found =
+                block_on(async { used_by(&arguments.caller.connect().await?, kind, name).await })?;
+            output.heading(format_args!("{kind} {}", plain(name)));
+            tell_run(&found, output);
+            output.json(&serde_json::json!({ kind: name, "uses": found }));
             Drawn::run(&found)
         }
         (None, Some(id)) => {
@@ -64,8 +70,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     Ok(ExitCode::SUCCESS)
 }
 
-fn tell_run(run: &str, found: &[Touched], output: &Output) {
-    output.heading(format_args!("run {}", plain(run)));
+fn tell_run(found: &[Touched], output: &Output) {
     for Touched { used, submissions } in found {
         output.line(format_args!("  {}", describe_use(used)));
         let which = if used.only.is_some() { "of its submissions" } else { "submissions (all)" };
@@ -156,13 +161,15 @@ impl Drawn {
     }
 }
 
-/// What a run used.
+/// What a `run` or a `model` used.
 ///
 /// # Errors
 /// A [`Failure`] if nobody stated such a run, or it is not for this key.
-async fn used_by(client: &Client, run: &str) -> Result<Vec<Touched>, Failure> {
+async fn used_by(client: &Client, kind: &str, name: &str) -> Result<Vec<Touched>, Failure> {
     let mut touched = Vec::new();
-    for used in client.uses(run).await? {
+    let mut uses = if kind == "run" { client.uses(name).await? } else { client.all_uses().await? };
+    uses.retain(|used| kind == "run" || used.model.to_lowercase() == name.trim().to_lowercase());
+    for used in uses {
         let mut submissions = used.only.clone().unwrap_or_default();
         if used.only.is_none() {
             let release = client.release(&used.release.program, &used.release.version).await?;
@@ -177,7 +184,7 @@ async fn used_by(client: &Client, run: &str) -> Result<Vec<Touched>, Failure> {
     }
     match touched.is_empty() {
         true => Err(Failure::refused(format!(
-            "the run {run:?} is not recorded, or you do not have access to it"
+            "the {kind} {name:?} is not recorded, or you do not have access to it"
         ))),
         false => Ok(touched),
     }

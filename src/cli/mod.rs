@@ -28,6 +28,7 @@ mod login;
 mod migrate;
 mod model;
 mod monitor;
+mod new_file;
 mod office;
 mod organization;
 mod originals;

@@ -139,6 +139,9 @@ pub struct Arguments {
     /// Submissions that each contractor may have begun and not signed.
     #[arg(long, value_name = "COUNT", default_value_t = Quotas::default().drafts, value_parser = clap::value_parser!(u32).range(1..))]
     max_drafts: u32,
+    /// Legal name of the organization that runs this service. Every page and certificate shows it.
+    #[arg(long, value_name = "NAME")]
+    operator: Option<attestry_proof::payload::text::Line>,
     /// Storage for the attachments of all notices that no officer has taken up yet.
     #[arg(long, value_name = "MIB", default_value_t = 2048)]
     max_attachments_mib: u32,
@@ -235,6 +238,7 @@ async fn open(
             "--format-version applies only to a new log, and this one stays at version {format}; see: attestry format --help"
         );
     }
+    listening.service().set_operator(arguments.operator.as_ref().map(ToString::to_string));
     listening.service().set_attachment_bytes_max(u64::from(arguments.max_attachments_mib) << 20);
     listening.service().set_quotas(Quotas {
         requests_per_second: NonZeroU32::new(arguments.max_requests_per_second),

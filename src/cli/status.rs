@@ -8,6 +8,7 @@ use uuid::Uuid;
 
 use super::{
     block_on,
+    new_file::NewFile,
     output::{Failure, Output},
     pin::Caller,
 };
@@ -17,11 +18,17 @@ use super::{
 pub struct Arguments {
     /// Submission ID.
     submission: Uuid,
+    /// Write a signed, dated proof of its public status to this file, which must not exist. Anyone can verify it offline.
+    #[arg(long, value_name = "FILE")]
+    proof: Option<std::path::PathBuf>,
     #[command(flatten)]
     caller: Caller,
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    if let Some(path) = &arguments.proof {
+        return prove(arguments, path, output);
+    }
     let (shown, flags) = block_on(async {
         let (client, id) = (arguments.caller.connect().await?, arguments.submission);
         let shown: SubmissionShown =
@@ -59,5 +66,26 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         output.line(format_args!("  ✗ {}", attestry_terminal::plain(rule)));
     }
     output.json(&shown);
+    Ok(ExitCode::SUCCESS)
+}
+
+fn prove(
+    arguments: &Arguments,
+    path: &std::path::Path,
+    output: &Output,
+) -> Result<ExitCode, Failure> {
+    let file = NewFile::at(path)?;
+    let proof = block_on(async {
+        let client = arguments.caller.connect().await?;
+        file.write(&client.status_proof(arguments.submission).await?)?;
+        super::monitor::proofs::verified(file.temporary_path(), &client)
+    })?;
+    if proof.submission.0 != arguments.submission {
+        return Err(Failure::service("the service sent a proof for another submission"));
+    }
+    file.keep()?;
+    output.good(format_args!("{}: {}", path.display(), proof.description()));
+    output.line("  verify it anywhere with: attestry verify FILE --trust FILE");
+    output.json(&attestry_verify::StatusProofReport { file: path.display().to_string(), ..proof });
     Ok(ExitCode::SUCCESS)
 }

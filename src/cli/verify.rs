@@ -19,6 +19,8 @@ pub struct Command {
     /// signatures.
     #[arg(long)]
     strict: bool,
+    #[command(flatten)]
+    age: attestry_verify::AgeLimit,
 }
 
 pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
@@ -27,7 +29,7 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
     {
         return report_conflict(&conflict, &command.arguments.trust, output);
     }
-    report(&command.arguments, command.strict, output)
+    report(&command.arguments, command.strict, command.age.max_age, output)
 }
 
 /// The evidence that `attestry monitor` wrote, if this file is that.
@@ -60,9 +62,11 @@ fn report_conflict(
 pub(super) fn report(
     arguments: &attestry_verify::Arguments,
     is_strict: bool,
+    max_age: Option<std::time::Duration>,
     output: &Output,
 ) -> Result<ExitCode, Failure> {
-    let report = verify(arguments, is_strict, &show_progress(output))?;
+    let mut report = verify(arguments, is_strict, &show_progress(output))?;
+    report.check_age(std::time::SystemTime::now(), max_age);
     arguments.write_junit(&report).map_err(Failure::usage)?;
     output.line(report.to_text(output.has_color()).trim_end());
     output.json(&report);

@@ -28,7 +28,7 @@ pub async fn change(server: &Server, by: &Member, changes: Value) -> Answer {
 }
 
 /// Signed work for an employer, with this text and, unless it is null, this answer about the end client.
-async fn work(
+pub async fn work(
     server: &Server,
     owner: &Member,
     employer: &str,
@@ -142,6 +142,7 @@ async fn a_company_is_found_in_any_spelling_also_after_an_upgrade_of_the_index()
         ("\"Project X\"", &[]),
         ("Halverson Frieght", &[]),
         ("Halvorsen & Halvorsen", &[]),
+        ("Blue Ltd", &[]),
     ] {
         finds(&server, officer, words, expected).await;
     }
@@ -407,4 +408,29 @@ async fn a_list_is_read_as_people_save_it_or_refused_with_the_cause() {
         .json();
     assert_eq!(changed["saved"].as_array().unwrap().len(), 3_000);
     fsck(server).await;
+}
+
+#[tokio::test]
+async fn an_exclusion_covers_an_edited_copy_under_other_answers() {
+    let scene = Office::on(Server::start().await).await.scene;
+    let (server, owner) = (&scene.server, &scene.owner);
+    let text = |stem: &str| {
+        String::from_iter((0..400).map(|n| {
+            format!(
+                "{stem}{}{} ",
+                char::from(b'a' + (n % 26) as u8),
+                char::from(b'a' + (n / 26) as u8)
+            )
+        }))
+    };
+    let named = work(server, owner, "Tarnolith", Value::Null, &text("rate")).await;
+    let edited =
+        work(server, owner, "Corvane", Value::Null, &text("rate").replace("ratebb", "other")).await;
+    work(server, owner, "Corvane", Value::Null, &text("lane")).await;
+    search(server, &scene.first, "anything").await;
+    let changed = change(server, &scene.first, json!([{ "name": "Tarnolith", "excluded": true }]))
+        .await
+        .status(200)
+        .json();
+    assert_eq!(ids(&changed["matches"]), [named.id, edited.id].into());
 }

@@ -140,6 +140,8 @@ fn a_measurement_is_one_object() {
     let filled = folder.path().join("queue");
     attestry(&["bench", "fill-queue", filled.to_str().unwrap(), "--submissions", "2"]).exits(DONE);
     assert!(filled.join("reviewer.pem").exists() && filled.join("data/ledger.db").exists());
+    let run = attestry(&["--json", "bench", "matter", filled.to_str().unwrap(), "--queries", "1"]);
+    assert_eq!(run.exits(DONE).json()["submissions_in_case"], 1);
     let run = attestry(&["--json", "bench", "drafts", "--drafts", "3"]);
     assert_eq!(run.exits(DONE).json()["drafts"], 3);
     let run = attestry(&["--json", "bench", "monitor", "--entries", "40", "--withdrawals", "2"]);

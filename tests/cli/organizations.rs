@@ -11,7 +11,7 @@ use crate::cli::{
 };
 
 /// Makes the scene's answers those of a consultant who advised Halvorsen.
-fn advise_halvorsen(scene: &Scene) {
+pub fn advise_halvorsen(scene: &Scene) {
     let answers = fs::read_to_string(scene.path("said.toml")).unwrap();
     let advised = "done_for = [{ employer = \"Corvane\" }]\nend_client = { named = \"Halvorsen Freight Ltd\" }";
     let parties = answers.lines().find(|line| line.starts_with("done_for")).unwrap();

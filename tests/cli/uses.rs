@@ -125,6 +125,8 @@ fn a_run_and_the_work_it_used_are_found_from_each_other() {
     }
     assert!(!drawn.contains(released.ids[0].as_str()), "{drawn}");
     assert_eq!(runs(&released.ids[1]), ["8", "eval 7/a"]);
+    assert_eq!(runs("--model=Finch 2"), ["8", "eval 7/a"]);
+    scene.run("rosa", &["lineage", "--model", "Finch 2"]).exits(REFUSED);
     scene.run("lab", &["lineage", "--run", "9"]).exits(REFUSED);
     scene.run("rosa", &["lineage", "--run", "8"]).exits(REFUSED);
 }

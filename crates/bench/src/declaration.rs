@@ -29,6 +29,9 @@ use uuid::Uuid;
 
 use super::{content::Prng, statements::Prepared};
 
+/// The client of every hundredth submission. The others each have their own.
+pub(super) const COMPANY: &str = "Halvorsen Freight Ltd";
+
 const ANSWERS: [(&str, &str); 15] = [
     ("hours", "6"),
     ("party", "client"),
@@ -90,8 +93,10 @@ impl Declaration {
             sides.push(side);
         }
         let report = self.scanner.scan_files(scanned).to_canonical_json();
+        let title = words(4);
+        let party = if number.is_multiple_of(100) { COMPANY.to_owned() } else { words(2) };
         let payloads =
-            self.draft(id, &sides, &report, [("title", &words(4)), ("party-name", &words(2))])?;
+            self.draft(id, &sides, &report, [("title", &title), ("party-name", &party)])?;
         let originals = (!is_earlier_client).then_some(Originals::NotUploaded);
         let payloads = with_originals(payloads, originals).map_err(Failure::service)?;
         let mut body = Vec::new();

@@ -17,6 +17,7 @@ mod intake;
 mod latency;
 mod load;
 mod machine;
+mod matter;
 mod members;
 mod monitor;
 mod office;
@@ -65,6 +66,8 @@ pub enum Command {
     Drafts(drafts::Arguments),
     /// Search a large log, as legal officers and reviewers do.
     Search(search::Arguments),
+    /// Search the log of fill-queue for a company, open the page of its case, and prove a status.
+    Matter(matter::Arguments),
     /// Search the contents of many documents, and measure the size of the index.
     Content(content::Arguments),
     /// Find edited copies of documents by example, and count what is missed or wrongly matched.
@@ -93,6 +96,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::CombinedPack(arguments) => combined::run(&arguments, output),
         Command::Drafts(arguments) => drafts::run(&arguments, output),
         Command::Search(arguments) => search::run(&arguments, output),
+        Command::Matter(arguments) => matter::run(&arguments, output),
         Command::Content(arguments) => content::run(&arguments, output),
         Command::Similar(arguments) => similar::run(&arguments, output),
         Command::Takedown(arguments) => takedown::run(&arguments, output),

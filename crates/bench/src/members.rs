@@ -37,8 +37,8 @@ pub async fn sign_and_register(
 
 /// Enrolls members.
 pub struct Enroller<'a> {
-    url: &'a str,
-    trust: &'a Path,
+    pub(super) url: &'a str,
+    pub(super) trust: &'a Path,
 }
 
 impl<'a> Enroller<'a> {

@@ -151,7 +151,7 @@ pub(super) async fn store_files(
 
 /// Two legal officers and their output folder.
 pub(super) struct Officers {
-    first: Client,
+    pub(super) first: Client,
     second: Client,
     scratch: std::path::PathBuf,
 }
@@ -163,8 +163,12 @@ impl Officers {
         admin: &Client,
         directory: &Path,
     ) -> Result<Self, Failure> {
-        let first = enroller.member(admin, "legal", "lena").await?.for_purpose("legal");
-        let second = enroller.member(admin, "legal", "otto").await?.for_purpose("legal");
+        // A log that is measured again already has officers.
+        let run = admin.about().await?.size;
+        let first =
+            enroller.member(admin, "legal", &format!("lena{run}")).await?.for_purpose("legal");
+        let second =
+            enroller.member(admin, "legal", &format!("otto{run}")).await?.for_purpose("legal");
         Ok(Self { first, second, scratch: directory.join("case") })
     }
 
@@ -196,7 +200,7 @@ impl Officers {
         Ok((elapsed, self.first.case(case).await?.erased))
     }
 
-    async fn step(
+    pub(super) async fn step(
         &self,
         case: Uuid,
         (to, reason): (CaseState, &str),

@@ -41,11 +41,30 @@ impl Client {
         format: FormatVersion,
         request: &CombinedPackRequest,
         file: &File,
+        progress: impl FnMut(u64, u64),
+    ) -> Result<u64, Failure> {
+        self.combined_pack_with(request.at.is_none(), format, request, file, progress).await
+    }
+
+    /// The same, and says whether the pack of a case is to have the whole matter.
+    ///
+    /// # Errors
+    /// As [`Self::pack`].
+    #[doc(hidden)]
+    pub async fn combined_pack_with(
+        &self,
+        matter: bool,
+        format: FormatVersion,
+        request: &CombinedPackRequest,
+        file: &File,
         mut progress: impl FnMut(u64, u64),
     ) -> Result<u64, Failure> {
         /// The start of each member's index.
         const MARK: &[u8] = b"\"attestry/pack/v1\",\n";
-        let path = format!("/api/v1/packs?format_version={format}{}", self.stated_purpose('&'));
+        let path = format!(
+            "/api/v1/packs?format_version={format}&matter={matter}{}",
+            self.stated_purpose('&')
+        );
         let body = serde_json::to_vec(request).map_err(Failure::usage)?;
         let signed = self.signed(Method::POST, &path, Some(Hash::of(&body)))?;
         let answer =

@@ -20,6 +20,25 @@ use uuid::Uuid;
 use crate::{Client, failure::Failure};
 
 impl Client {
+    /// Starts a browser's session, and returns its cookie as `NAME=VALUE`.
+    ///
+    /// # Errors
+    /// A [`Failure`] if the service refuses the key.
+    #[doc(hidden)]
+    pub async fn session_cookie(&self) -> Result<String, Failure> {
+        let asked = serde_json::json!({ "thumbprint": attestry_platform::keys::Signer::public_key(self.signer()?).thumbprint().to_string() });
+        let challenge: serde_json::Value =
+            self.send_json(reqwest::Method::POST, "/api/v1/sessions/challenges", &asked).await?;
+        let (body, nonce) =
+            (attestry_proof::hash::Hash::of(b""), challenge["nonce"].as_str().map(str::to_owned));
+        let answer = self
+            .send(self.signed_with(reqwest::Method::POST, "/api/v1/sessions", Some(body), nonce)?)
+            .await?;
+        let cookie =
+            answer.headers().get("set-cookie").and_then(|it| it.to_str().ok()?.split(';').next());
+        cookie.map(str::to_owned).ok_or_else(|| Failure::service("the service started no session"))
+    }
+
     /// The program of this client's key.
     ///
     /// # Errors

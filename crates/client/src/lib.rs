@@ -11,6 +11,7 @@ pub mod failure;
 mod files;
 mod identity;
 mod legal;
+mod matters;
 mod organizations;
 pub mod pin;
 mod policies;
@@ -218,6 +219,17 @@ impl Client {
         path: &str,
         body: Option<Hash>,
     ) -> Result<RequestBuilder, Failure> {
+        self.signed_with(method, path, body, None)
+    }
+
+    /// The same, with the service's challenge if one is to be answered.
+    fn signed_with(
+        &self,
+        method: Method,
+        path: &str,
+        body: Option<Hash>,
+        nonce: Option<String>,
+    ) -> Result<RequestBuilder, Failure> {
         let url = format!("{}{path}", self.base);
         if let Some(token) = &self.account_token {
             return Ok(self.http.request(method, url).bearer_auth(token));
@@ -242,7 +254,7 @@ impl Client {
             htm: method.as_str().to_owned(),
             htu: without_query.to_string(),
             body: body.map(|digest| content_digest(&digest)),
-            nonce: None,
+            nonce,
         };
         let header = Header {
             typ: Some(TOKEN_TYPE.into()),

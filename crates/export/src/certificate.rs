@@ -100,6 +100,85 @@ pub fn filled(dossier: &Dossier, said: &Said) -> Result<Vec<u8>, TypesetError> {
             dossier.index.reader.as_str()
         ),
     })?;
+    body(&mut document, said, |document| record(document, dossier));
+    schedule_of_statements(&mut document, dossier);
+    schedule_of_files(&mut document, dossier);
+    document.finish()
+}
+
+/// Typesets the draft for a combined pack, whose index lists the files that are written so far.
+///
+/// # Errors
+/// See [`TypesetError`].
+#[doc(hidden)]
+pub fn for_case(
+    case: uuid::Uuid,
+    index: &attestry_proof::pack::combined::CombinedIndex,
+    as_of: attestry_proof::payload::fields::Timestamp,
+) -> Result<Vec<u8>, TypesetError> {
+    let mut document = Document::new(Imprint {
+        title: format!("Draft certificate of records, case {case}"),
+        heading: format!("Certificate of records · case {case}"),
+        warning: Some("DRAFT · NOT SIGNED".into()),
+        position: [
+            format!("Log {} · {} entries", index.origin, index.size),
+            format!("Root {}", index.root),
+        ],
+        as_of,
+        id: format!("certificate {case} {} {}", index.root, index.reader.as_str()),
+    })?;
+    body(&mut document, &Said::new(), |document| {
+        document.section("2. The record");
+        document.paragraph("The record consists of the entries about the submissions of one case, up to the checkpoint identified below, and \
+                    the documents of that case, as contained in the package that accompanies this certificate. matter/response.pdf \
+                    lists what the package withholds.");
+        let facts = vec![
+            ("Case", case.to_string()),
+            ("Submissions", index.members().count().to_string()),
+            ("Log (origin)", index.origin.clone()),
+            ("Checkpoint", format!("the first {} entries", index.size)),
+            ("Root hash", index.root.to_string()),
+        ];
+        crate::combined::facts_table(document, "The record that is certified", facts);
+    });
+    document.new_page();
+    let schedules = [
+        (
+            "Schedule A: statements, and each submission's archive of statements",
+            &["submissions/", "statements/", "matter/recipients/", "matter/status/"],
+        ),
+        ("Schedule B: files", &["matter/documents/", "files/", "drafts/", "attachments/"]),
+    ];
+    for (title, directories) in schedules {
+        document.section(title);
+        let files =
+            Vec::from_iter(directories.iter().flat_map(|directory| index.files_under(directory)));
+        let rows = files
+            .iter()
+            .take(FILES_MAX)
+            .map(|file| [Cell::text(&file.path), Cell::digest(file.sha256.to_string())])
+            .collect();
+        if files.is_empty() {
+            document.paragraph("This package contains none.");
+        } else {
+            document.table(Table {
+                summary: title,
+                columns: [column("File", 42.0), column("SHA-256", 58.0)],
+                rows,
+            });
+        }
+        if files.len() > FILES_MAX {
+            document.paragraph(&format!(
+                "index.json lists {} more files, which belong to this schedule.",
+                files.len() - FILES_MAX
+            ));
+        }
+    }
+    document.finish()
+}
+
+/// Everything before the schedules. `record` describes what is certified.
+fn body(document: &mut Document, said: &Said, record: impl FnOnce(&mut Document)) {
     document.title(
         "DRAFT FOR A DECLARANT · NOT SIGNED · NOT FILED",
         "Certificate of records",
@@ -115,16 +194,13 @@ pub fn filled(dossier: &Dossier, said: &Said) -> Result<Vec<u8>, TypesetError> {
              satisfies the rules, the court's practice or the facts of the case.",
         ],
     );
-    declarant(&mut document, said);
-    record(&mut document, dossier);
-    process(&mut document);
-    statements(&mut document, said);
-    limits(&mut document);
-    signature(&mut document);
-    counsel(&mut document);
-    schedule_of_statements(&mut document, dossier);
-    schedule_of_files(&mut document, dossier);
-    document.finish()
+    declarant(document, said);
+    record(document);
+    process(document);
+    statements(document, said);
+    limits(document);
+    signature(document);
+    counsel(document);
 }
 
 /// Writes what is asked, with the answers that there are.
@@ -210,8 +286,9 @@ fn process(document: &mut Document) {
         "Each file of the submission is identified by the SHA-256 hash of its bytes, computed on \
          the contractor's computer and again by the service on receipt. The hashes are the leaves \
          of a tree whose root, the commitment, is in the signed statement.",
-        "Software generates the audit pack from the log as of one checkpoint. Packs for the same \
-         checkpoint are identical, byte for byte. The pack's index lists the SHA-256 hash of \
+        "Software generates the audit pack from the log as of one checkpoint. Its contents depend on the \
+         reader that it is made for, the options chosen and what has been erased, so two packs for one \
+         checkpoint can differ. The pack's index lists the SHA-256 hash of \
          every file in it and is signed with the service's key.",
     ]);
     let row = |name: &str, value: &str| [Cell::strong(name), Cell::text(value)];

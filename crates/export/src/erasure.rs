@@ -1,4 +1,7 @@
-//! The certificate of erasure: a PDF for the claimant and the contractor, with its proof attached. It names neither.
+//! The certificate of erasure or quarantine: a PDF for the claimant and the contractor, with its proof attached. It never names the
+//! contractor, and the contractor's copy does not name the claimant.
+
+mod outcome;
 
 use std::collections::BTreeSet;
 
@@ -33,7 +36,7 @@ pub struct Certificate {
     pub checkpoint: (u64, Hash),
     /// When it was issued.
     pub issued_at: Timestamp,
-    /// The erasures; at least one.
+    /// The erasures. A certificate of quarantine has none.
     pub erasures: Vec<Erasure>,
     /// Submissions in the case that it has not erased.
     pub not_erased: usize,
@@ -131,6 +134,16 @@ pub struct Findings {
     pub evaluations: usize,
     /// Whether a restore may have lost records of access.
     pub has_lost_records: bool,
+    /// The submissions that stay in quarantine, if the case erased nothing.
+    pub quarantined: Vec<Uuid>,
+    /// The organization that runs the service.
+    pub operator: Option<String>,
+    /// The claimant, if the reader may know them.
+    pub claimant: Option<String>,
+    /// The organization that the notice is about, likewise.
+    pub organization: Option<String>,
+    /// How and when the case was decided.
+    pub decision: Option<(attestry_proof::payload::case::CaseState, Timestamp)>,
 }
 
 impl Erasure {
@@ -157,9 +170,10 @@ impl Certificate {
     pub fn to_pdf_with(&self, found: &Findings) -> Result<Vec<u8>, TypesetError> {
         let is_incomplete = !found.never_held.is_empty() || !found.still_readable.is_empty();
         let (case, (size, root)) = (self.case, self.checkpoint);
+        let name = format!("Certificate of {}", self.remedy());
         let mut document = Document::new(Imprint {
-            title: format!("Certificate of erasure, case {case}"),
-            heading: format!("Certificate of erasure · case {case}"),
+            title: format!("{name}, case {case}"),
+            heading: format!("{name} · case {case}"),
             warning: match is_incomplete {
                 true => Some("NOT ALL ERASED".to_owned()),
                 false => self.is_shortened.then(|| "PARTIAL LIST".to_owned()),
@@ -168,13 +182,18 @@ impl Certificate {
             as_of: self.issued_at,
             id: format!("erasure {case} {}", Hash::of(&self.proof)),
         })?;
-        document.title("TAKEDOWN CASE", "Certificate of erasure", &self.ground);
+        document.title("TAKEDOWN CASE", &name, &self.ground);
         self.summary(&mut document, found);
-        self.destroyed(&mut document, found);
+        if self.erasures.is_empty() {
+            outcome::quarantined(&mut document, found);
+        } else {
+            self.destroyed(&mut document, found);
+        }
         self.approved(&mut document);
         self.copies(&mut document);
         exposure(&mut document, found);
         self.remains(&mut document, found);
+        outcome::signature_block(&mut document, found.operator.as_deref());
         document.section("How to verify this certificate");
         document.paragraph(&format!(
             "The proof is the attached file *{PROOF}*; these pages summarize it. Get the log's \
@@ -183,10 +202,10 @@ impl Certificate {
              browser and choose both files; the service offers that page for download."
         ));
         document.paragraph(
-            "The proof contains the service's signed orders and records of erasure, and the \
+            "The proof contains the service's signed records of what was done, and the \
              officers' and recipients' signatures, each with its place in the log. What officers \
              and recipients wrote is withheld, because it may identify people. Their names, the \
-             recipients' answers and the destruction itself rest on the service's records.",
+             recipients' answers and the erasure or quarantine itself rest on the service's records.",
         );
         document.finish_with_proof(PROOF, self.proof.clone())
     }
@@ -240,16 +259,29 @@ impl Certificate {
         };
         let facts = [
             ("Case", self.case.to_string()),
+            ("Claimant", found.claimant.clone().unwrap_or_default()),
+            ("Organization", found.organization.clone().unwrap_or_default()),
+            ("Outcome", self.outcome(found)),
             ("Erased", what),
             ("Completed", latest(erased().map(|it| it.erased_at).max())),
             ("Backups expire", latest(erased().map(|it| it.beyond_backups_from).max())),
             ("Recipients", recipients),
             ("Other exposure", exposure),
-            ("Issued", format!("{} by {}", utc(self.issued_at), self.origin)),
+            (
+                "Issued",
+                format!(
+                    "{} by {}",
+                    utc(self.issued_at),
+                    crate::response::issuer(found.operator.as_deref(), &self.origin)
+                ),
+            ),
         ];
-        let rows = facts.map(|(label, value)| [Cell::strong(label), Cell::text(value)]);
+        let rows = facts
+            .into_iter()
+            .filter(|(_, value)| !value.is_empty())
+            .map(|(label, value)| [Cell::strong(label), Cell::text(value)]);
         let columns = [25.0, 75.0].map(|share| Column { name: "", share });
-        document.table(Table { summary: "Summary", columns, rows: rows.into() });
+        document.table(Table { summary: "Summary", columns, rows: rows.collect() });
         if self.is_shortened {
             document.paragraph(
                 "*This certificate covers only part of the case,* which is very large or was \
@@ -361,6 +393,9 @@ impl Certificate {
             "*Copies outside this service*, such as the contractor's own and those exported for \
              review or legal purposes, are not covered.",
         ];
+        if self.erasures.is_empty() {
+            items = outcome::QUARANTINE_REMAINS.into();
+        }
         if self.erasures.iter().any(|erasure| erasure.scope != ErasureScope::Everything) {
             items.push(
                 "*Where single files were erased*, the rest of the submission remains, with the \
@@ -412,7 +447,7 @@ fn exposure(document: &mut Document, found: &Findings) {
     document.section("Other exposure");
     if has_left {
         document.paragraph(&format!(
-            "Before the erasure, the log recorded {} of these files by the program's staff, and {} of \
+            "While the service had the content, the log recorded {} of these files by the program's staff, and {} of \
              their submissions in an audit pack, which may have included the files. The service cannot erase such copies.",
             counted(found.downloads, "download"),
             counted(found.exports, "export"),

@@ -28,6 +28,8 @@ pub mod provenance;
 mod readers;
 mod readme;
 mod report;
+#[doc(hidden)]
+pub mod response;
 #[cfg(test)]
 mod samples;
 pub mod timeline;

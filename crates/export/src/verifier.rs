@@ -18,7 +18,7 @@ const STYLE: &str = include_str!("verifier/style.css");
 const CATALOGUES: [(&str, &str); 2] =
     [("en", include_str!("verifier/words/en.ftl")), ("de", include_str!("verifier/words/de.ftl"))];
 /// In the order in which they use each other.
-const SCRIPT: [&str; 27] = [
+const SCRIPT: [&str; 28] = [
     include_str!("verifier/words.js"),
     include_str!("verifier/bytes.js"),
     include_str!("verifier/zip.js"),
@@ -41,6 +41,7 @@ const SCRIPT: [&str; 27] = [
     include_str!("verifier/notes.js"),
     include_str!("verifier/combined.js"),
     include_str!("verifier/attached.js"),
+    include_str!("verifier/status.js"),
     include_str!("verifier/sha256.js"),
     include_str!("verifier/release-archive.js"),
     include_str!("verifier/release-tasks.js"),

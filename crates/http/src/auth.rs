@@ -290,8 +290,18 @@ impl FromRequest<AppState> for SignedBody {
 
     async fn from_request(request: Request, app: &AppState) -> Result<Self, Problem> {
         let (parts, body) = request.into_parts();
-        let caller = authenticate(app, &parts).await?;
-        let bytes = read_body(body, BODY_BYTES_MAX).await?;
+        Self::read(authenticate(app, &parts).await?, body, BODY_BYTES_MAX).await
+    }
+}
+
+impl SignedBody {
+    /// Reads a body of at most `limit` bytes, which must be the one that the caller signed.
+    pub(crate) async fn read(
+        caller: Caller,
+        body: axum::body::Body,
+        limit: usize,
+    ) -> Result<Self, Problem> {
+        let bytes = read_body(body, limit).await?;
         require_digest(caller.body, &bytes)?;
         Ok(Self { key: caller.key, session: caller.session, bytes })
     }

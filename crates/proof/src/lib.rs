@@ -25,3 +25,5 @@ pub mod payload;
 pub mod record;
 pub mod release;
 pub mod size;
+#[doc(hidden)]
+pub mod status_proof;

@@ -39,6 +39,9 @@ pub use self::word::Word;
 /// Entries of a full bundle.
 const BUNDLE_ENTRIES: u64 = 256;
 
+/// Precedes the time of the last sync, after the checkpoint. Earlier versions refuse a state file with a new member, but pass over
+/// this line as the signature of an unknown key.
+const CURRENT_AT: &str = "\u{2014} attestry/current-at ";
 /// Published statements that say something which is kept.
 const HEARD: [ContentType; 4] =
     [ContentType::Genesis, ContentType::Status, ContentType::KeyRotated, ContentType::KeyRevoked];
@@ -132,6 +135,8 @@ pub struct Follower {
     releases: BTreeMap<u64, Digest>,
     /// The signed note of the checkpoint that all of this leads to.
     checkpoint: Option<String>,
+    /// When the log had no further entry, in Unix seconds.
+    current_at: Option<i64>,
     /// Keys that ended, and where; `None` if entries were read by a version that did not look for them.
     key_ends: Option<Vec<(KeyId, u64)>>,
     lineage: Lineage,
@@ -217,6 +222,7 @@ impl Follower {
             recalls: BTreeMap::new(),
             releases: BTreeMap::new(),
             checkpoint: None,
+            current_at: None,
             key_ends: Some(Vec::new()),
             lineage: Lineage::default(),
             subjects: Some(Subjects::new()),
@@ -243,7 +249,35 @@ impl Follower {
         Some(self.subjects.as_ref()?.get(&subject).map(Vec::as_slice).unwrap_or_default())
     }
 
-    pub(crate) const fn lineage(&self) -> &Lineage {
+    /// The positions of those entries.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn positions_about(&self, subject: Uuid) -> Option<Vec<u64>> {
+        Some(self.entries_about(subject)?.iter().map(|entry| entry.index).collect())
+    }
+
+    pub(crate) const fn current_at(&self) -> Option<i64> {
+        self.current_at
+    }
+
+    /// Notes a time, in Unix seconds, at which the log had no entry beyond those that were read.
+    #[doc(hidden)]
+    pub const fn set_current_at(&mut self, at: i64) {
+        self.current_at = Some(at);
+    }
+
+    /// Whether the entry at this position is about the subject, and has this leaf hash.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_entry(&self, subject: Uuid, index: u64, leaf: Hash) -> bool {
+        self.entries_about(subject)
+            .is_some_and(|entries| entries.contains(&Listed::new(index, leaf)))
+    }
+
+    /// The successions that were followed.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn lineage(&self) -> &Lineage {
         &self.lineage
     }
 
@@ -300,9 +334,13 @@ impl Follower {
             ..
         } = kept;
         let (words, lineage) = (words.into_owned(), Lineage::from_iter(successions));
+        let dated = checkpoint.as_deref().and_then(|note| note.rsplit_once(CURRENT_AT));
+        let current_at = dated.and_then(|(_, at)| at.trim_end().parse().ok()).filter(|at| *at > 0);
+        let checkpoint = dated.map(|(note, _)| note.to_owned()).or(checkpoint);
         Ok(Self {
             origin,
             edge,
+            current_at,
             service_key,
             words,
             recalls,
@@ -334,7 +372,10 @@ impl Follower {
             words: Cow::Borrowed(&self.words),
             recalls: self.recalls.clone(),
             releases: self.releases.clone(),
-            checkpoint: self.checkpoint.clone(),
+            checkpoint: self
+                .checkpoint
+                .as_ref()
+                .map(|note| format!("{note}{CURRENT_AT}{:020}\n", self.current_at.unwrap_or(0))),
             key_ends: self.key_ends.clone(),
             successions: self.lineage.successions().to_vec(),
             subjects: self.subjects.as_ref(),

@@ -11,6 +11,7 @@
 #![forbid(unsafe_code)]
 #![deny(missing_docs)]
 
+mod age;
 mod arguments;
 mod caveats;
 mod checkpoints;
@@ -40,12 +41,15 @@ mod report;
 mod run;
 mod settle;
 mod stamps;
+mod status_proofs;
 mod successions;
 mod text;
 mod times;
 pub mod verdict;
 mod verifier;
 
+#[doc(hidden)]
+pub use age::AgeLimit;
 pub use arguments::{Arguments, InputError, PackFault};
 #[doc(hidden)]
 pub use combined::CombinedReport;
@@ -61,5 +65,7 @@ pub use run::{EXIT_NOT_VERIFIED, EXIT_UNUSABLE, EXIT_VERIFIED, exit_code, run, r
 #[doc(hidden)]
 pub use run::{run_replaying, run_strictly};
 pub use stamps::{StampReport, TimeReport};
+#[doc(hidden)]
+pub use status_proofs::{FALSE_PROOF, StatusProofReport};
 pub use verdict::{StatementVerdict, Verdict};
 pub use verifier::Verifier;

@@ -24,6 +24,8 @@ struct Command {
     /// signatures.
     #[arg(long)]
     strict: bool,
+    #[command(flatten)]
+    age: attestry_verify::AgeLimit,
     /// Print one JSON object instead of text.
     #[arg(long)]
     json: bool,
@@ -71,9 +73,12 @@ fn show(progress: &Progress, is_done: &AtomicBool) {
 }
 
 fn main() -> ExitCode {
-    let Command { arguments, strict, json } = Command::parse();
+    let Command { arguments, strict, age, json } = Command::parse();
     let outcome = run(&arguments, strict, !json);
-    let outcome = outcome.and_then(|report| arguments.write_junit(&report).map(|()| report));
+    let outcome = outcome.and_then(|mut report| {
+        report.check_age(std::time::SystemTime::now(), age.max_age);
+        arguments.write_junit(&report).map(|()| report)
+    });
     let code = exit_code(&outcome);
     let mut stdout = std::io::stdout().lock();
     let written = match &outcome {

@@ -65,6 +65,14 @@ pub struct Report {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub combined_packs: Vec<CombinedReport>,
+    /// Every status proof.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub status_proofs: Vec<crate::StatusProofReport>,
+    #[serde(skip)]
+    pub(crate) status_date: crate::age::StatusDate,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) status_age: Option<crate::age::StatusAge>,
     /// Every release on disk.
     pub releases: Vec<ReleaseReport>,
     /// For each release whose attestations were looked at: who signed the facts about its members.
@@ -257,6 +265,9 @@ impl Report {
             openings: Vec::new(),
             packs: Vec::new(),
             combined_packs: Vec::new(),
+            status_proofs: Vec::new(),
+            status_date: crate::age::StatusDate::NotChecked,
+            status_age: None,
             releases: Vec::new(),
             release_facts: Vec::new(),
             unindexed: Vec::new(),
@@ -296,6 +307,8 @@ impl Report {
         let other_problems = self.forks.len()
             + self.forked_entries.len()
             + self.unmatched.len()
+            + self.status_proofs.iter().filter(|proof| proof.verdict != Verdict::Verified).count()
+            + usize::from(self.status_age.as_ref().is_some_and(|age| age.too_old))
             + self.checkpoints.iter().filter(|checkpoint| !checkpoint.trusted).count()
             + self.openings.iter().filter(|opened| opened.verdict != Verdict::Verified).count()
             + self.packs.iter().filter(|pack| pack.verdict != Verdict::Verified).count()

@@ -156,6 +156,10 @@ fn judge_all(
         let judge = |pack: &mut PackReport| completeness::judge(pack, followed.as_ref(), verifier);
         report.completeness = report.packs.iter_mut().filter_map(judge).collect();
     };
+    for proof in &mut report.status_proofs {
+        followed.iter().for_each(|log| proof.compare_with_log(log));
+        report.packs.iter_mut().for_each(|pack| proof.check_pack(pack));
+    }
     finish_packs(&mut report, &verifier);
     if !combined.is_empty() {
         let trust = Trust::read(arguments)?;
@@ -177,8 +181,12 @@ fn judge_all(
         let path = arguments.paths.first().cloned().unwrap_or_default();
         return Err(InputError::Read { path, source: std::io::ErrorKind::Interrupted.into() });
     }
-    report.is_status_unused =
-        followed.is_some() && folders.is_empty() && report.packs.is_empty() && combined.is_empty();
+    report.is_status_unused = followed.is_some()
+        && folders.is_empty()
+        && report.packs.is_empty()
+        && combined.is_empty()
+        && report.status_proofs.is_empty();
+    report.status_date = crate::age::StatusDate::of(&report, followed.as_ref(), &statements);
     let not_read = releases_not_read(&arguments.paths, &report.unindexed, &folders, named());
     report.unmatched.extend(not_read);
     report.decide();
@@ -247,7 +255,7 @@ impl Trust {
 }
 
 fn examine_inputs(
-    inputs: Inputs,
+    mut inputs: Inputs,
     folders: Vec<ReleaseFolder>,
     Trust { policy, vouched, pins }: Trust,
     (list_all, jobs): (bool, NonZeroUsize),
@@ -255,6 +263,7 @@ fn examine_inputs(
     if inputs.statements.is_empty() {
         return Err(InputError::NoStatement);
     }
+    let claims = crate::status_proofs::take_claims(&mut inputs.statements);
     let summaries = list_all || inputs.statements.len() <= SUMMARIES_MAX;
     let pairing = pair(&inputs, summaries, jobs);
     let mut verifier = Verifier::new(policy.following(&successions::among(&pairing.evidence)));
@@ -291,6 +300,7 @@ fn examine_inputs(
         unlinked: histories.unlinked(),
         openings: inputs.openings.iter().map(|it| committed(it, &inputs, &verdicts)).collect(),
         packs: judge_packs(&inputs, (&verifier, pins.as_deref()), &verdicts),
+        status_proofs: claims.into_iter().map(|it| it.judge(&verifier, &verdicts)).collect(),
         files: compare_files(&inputs.openings, jobs)?,
         unmatched: unmatched(&inputs, &pairing, &verdicts),
         list_all,

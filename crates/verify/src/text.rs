@@ -45,6 +45,24 @@ impl Report {
             }
         }
         self.combined_packs.iter().for_each(|pack| text.combined(pack));
+        for proof in &self.status_proofs {
+            let verdict = text.verdict(proof.verdict);
+            text.item(
+                "Status proof",
+                &format!("{verdict} {}: {}", plain(&proof.file), proof.description()),
+            );
+            if proof.verdict == Verdict::Verified {
+                text.detail(&format!(
+                    "the service signed that it has {} entries among the log's first {}",
+                    proof.claim.entries.len(),
+                    proof.claim.size
+                ));
+            }
+        }
+        if let Some(age) = self.status_age.as_ref().filter(|_| !self.verified) {
+            let summary = text.paint(&age.summary, if age.too_old { RED } else { DIM });
+            text.item("Age", &summary);
+        }
         for release in &self.releases {
             let facts = self.release_facts.iter().find(|it| it.directory == release.directory);
             text.release(release, facts);
@@ -83,6 +101,13 @@ impl Report {
         }
         if self.is_status_unused {
             notes.push("completeness was not checked: --status takes a pack or release".to_owned());
+        }
+        if let [proof] = &self.status_proofs[..] {
+            notes.push(proof.description());
+        }
+        notes.extend(self.status_age.iter().map(|age| age.summary.clone()));
+        if !self.status_proofs.is_empty() {
+            notes.push("that nothing is omitted is the service's signed word, which any member's monitor can check".to_owned());
         }
         match self.verified && !notes.is_empty() {
             true => format!(": {}", notes.join("; ")),
@@ -181,7 +206,10 @@ impl Text {
         let summary = report.summary;
         let not_proven = match report.completeness.iter().any(|it| it.complete_up_to.is_some()) {
             true => "see below for how far the pack is complete",
-            false => "the absence of others is not proven; that requires an index proof",
+            false if !report.status_proofs.is_empty() => "see the status proof below",
+            false => {
+                "the absence of others is not proven; that requires --status or a status proof"
+            }
         };
         let mut revocations = format!("{} found", summary.revocations);
         if summary.rotations > 0 {

@@ -63,6 +63,7 @@ pub struct Frame {
     place: String,
     member: Option<Member>,
     origin: String,
+    pub(crate) operator: Option<String>,
     url: String,
     is_https: bool,
     is_packed: bool,
@@ -121,6 +122,7 @@ impl Frame {
             member,
             origin: app.service.log().origin().to_owned(),
             url: app.base_url.to_string(),
+            operator: app.service.operator(),
             is_https: app.base_url.starts_with("https:"),
             is_packed: packed::is_safe_for_page(&parts.headers),
         }

@@ -63,7 +63,10 @@ fn router_with(app: AppState, limits: Limits, more_pages: Router<AppState>) -> R
         intake::submit::patient()
             .merge(legal::notice::attach::patient())
             .merge(identity::admin::patient())
-            .route("/export", post(legal::office::export::download)),
+            .route("/export", post(legal::office::export::download))
+            .route("/cases/letter", post(legal::office::letter::open))
+            .route("/cases/{id}/files", post(legal::office::letter::attach))
+            .route("/cases/{id}/exposure", get(legal::office::exposure::show)),
     ];
     if prefix::has_path(&app.base_url) {
         let refused = pages.map(|it| it.route_layer(middleware::from_fn(prefix::refuse_page)));
@@ -132,6 +135,8 @@ fn pages() -> Router<AppState> {
         )
         .route("/cases/{id}", get(legal::office::case))
         .route("/cases/{id}/recipients", post(legal::office::copies::note))
+        .route("/cases/{id}/exclusion", post(legal::office::organizations::exclude_in_case))
+        .route("/notices/{secret}/status/{id}", get(legal::erasure::status_for_claimant))
         .route("/cases/{id}/approval", post(legal::office::step::approve))
         .route("/cases/{id}/files/{sha256}", get(legal::office::attached))
         .route("/cases/{id}/extension", post(legal::office::longer::draft))

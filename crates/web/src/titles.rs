@@ -45,6 +45,10 @@ impl SubmissionNames {
         name.strip_suffix(&format!(" ({})", short_id(id))).unwrap_or(name).to_owned()
     }
 
+    pub fn has_title(&self, id: Uuid) -> bool {
+        self.without_id(id) == self.of(id)
+    }
+
     pub fn of(&self, id: Uuid) -> String {
         self.0.get(&id).cloned().unwrap_or_else(|| short_id(id))
     }

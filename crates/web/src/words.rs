@@ -22,6 +22,7 @@ macro_rules! catalogue {
             include_str!(concat!("words/", $language, "/review.ftl")),
             include_str!(concat!("words/", $language, "/flags.ftl")),
             include_str!(concat!("words/", $language, "/organizations.ftl")),
+            include_str!(concat!("words/", $language, "/matter.ftl")),
             include_str!(concat!("words/", $language, "/releases.ftl")),
             include_str!(concat!("words/", $language, "/admin.ftl")),
             include_str!(concat!("words/", $language, "/setup.ftl")),

@@ -35,6 +35,7 @@ const SUBCOMMANDS: [(&str, &[&str]); 15] = [
             "append",
             "submissions",
             "fill-queue",
+            "matter",
             "intake",
             "soak",
             "monitor",

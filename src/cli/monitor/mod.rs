@@ -1,6 +1,7 @@
 //! `attestry monitor`: follows a log as a member, and checks what `sync` takes on the service's word.
 
 mod history;
+pub(super) mod proofs;
 mod state;
 
 use std::{
@@ -41,8 +42,12 @@ const BUNDLES_AHEAD: usize = 4;
 #[derive(clap::Args)]
 pub struct Arguments {
     /// State file. It is created on the first run. Evidence of a fork or rollback is written beside it.
-    #[arg(long, value_name = "FILE")]
-    state: PathBuf,
+    #[arg(long, value_name = "FILE", required_unless_present = "proofs")]
+    state: Option<PathBuf>,
+    /// Instead, compare this status proof with the whole log, and exit: with 1 if it is false. The evidence is written beside it.
+    /// May be repeated.
+    #[arg(long = "proof", value_name = "FILE", conflicts_with_all = ["state", "every"])]
+    proofs: Vec<PathBuf>,
     /// Check once and exit: with 1 if there is a problem.
     #[arg(long)]
     once: bool,
@@ -67,16 +72,20 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         let stop = attestry_terminal::stop_signal()?;
         tokio::select! {
             ended = watch(arguments, output) => ended,
-            () = stop => if arguments.once { Err(Failure::service("interrupted")) } else { Ok(ExitCode::SUCCESS) },
+            () = stop => if arguments.once || arguments.state.is_none() { Err(Failure::service("interrupted")) } else { Ok(ExitCode::SUCCESS) },
         }
     })
 }
 
 async fn watch(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let mut client = arguments.caller.connect().await?;
+    let Some(state) = &arguments.state else {
+        let are_true = proofs::check(&client, &arguments.proofs, output).await?;
+        return Ok(if are_true { ExitCode::SUCCESS } else { ExitCode::from(REFUSED) });
+    };
     let mut is_first = true;
     loop {
-        match check(&client, &arguments.state, is_first, output).await {
+        match check(&client, state, is_first, output).await {
             Ok(Outcome::Clean) if arguments.once => return Ok(ExitCode::SUCCESS),
             Ok(Outcome::Problems) if arguments.once => return Ok(ExitCode::from(REFUSED)),
             Ok(Outcome::Stopped) => return Ok(ExitCode::from(REFUSED)),

@@ -78,5 +78,7 @@ fn print(report: &Replay, output: &Output) {
         ReplayResult::NotReplayed => "\nsome decisions could not be replayed",
         _ => "this submission has no clearance decisions to replay",
     });
-    output.line("the absence of other decisions is not proven; that requires an index proof");
+    output.line(
+        "the absence of other decisions is not proven; `attestry verify --status` checks that",
+    );
 }

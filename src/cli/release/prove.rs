@@ -44,7 +44,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let released = paths.iter().map(|path| directory.join(path)).collect();
     let verification = Verification { released, ..Verification::of(vec![out.clone()], trust) };
     let written = write(&proof, &out, &root).map_err(|error| unusable(&out, &error));
-    let outcome = written.and_then(|()| verify::report(&verification, false, output));
+    let outcome = written.and_then(|()| verify::report(&verification, false, None, output));
     // Nobody should hand on what does not hold.
     if !outcome.as_ref().is_ok_and(|code| *code == ExitCode::SUCCESS) {
         fs::remove_dir_all(&out).map_err(|error| unusable(&out, &error))?;

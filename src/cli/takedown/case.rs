@@ -4,6 +4,7 @@
 use std::{collections::BTreeSet, fmt::Write as _, path::PathBuf, process::ExitCode};
 
 use attestry_api::legal::cases::{CaseDetails, CaseInfo, CaseShown, OpenCaseRequest};
+use attestry_api::legal::matters::{CaseListed, LetterRequest};
 use attestry_client::Client;
 use attestry_proof::payload::{
     case::CaseState,
@@ -24,7 +25,7 @@ use super::{
         output::{Failure, Output},
         pin::Caller,
     },
-    attached, extend, messages, own, read, recipients, register, state,
+    attached, extend, matter, messages, own, read, recipients, register, state,
 };
 
 /// What to do with cases.
@@ -38,11 +39,19 @@ pub enum Command {
     Messages(messages::Arguments),
     /// Open a case for a notice or order that arrived by e-mail, post or other means.
     Open(OpenArguments),
+    /// Attach a letter, the claimant's samples or internal documents to a case.
+    Attach(matter::AttachArguments),
+    /// Find the submissions that a case's letters and samples point to.
+    Matches(ShowArguments),
+    /// Show who read, received or used a case's content, and who has confirmed its deletion.
+    Exposure(ShowArguments),
+    /// Download the certificate of a case's erasure or lasting quarantine.
+    Certificate(matter::CertificateArguments),
     /// Move a case to its next state.
     Step(StepArguments),
     /// Approve the erasure in an upheld case, as the second legal officer.
     Approve(ApproveArguments),
-    /// Download a file that the claimant attached.
+    /// Download an attachment of a case.
     File(attached::Arguments),
     /// Extend a deadline once, where the law allows it.
     Extend(extend::Arguments),
@@ -58,9 +67,9 @@ pub enum Command {
 #[derive(clap::Args)]
 pub struct ShowArguments {
     /// Case ID.
-    case: Uuid,
+    pub(super) case: Uuid,
     #[command(flatten)]
-    caller: Caller,
+    pub(super) caller: Caller,
 }
 
 /// What came.
@@ -70,8 +79,18 @@ pub struct OpenArguments {
     #[arg(long)]
     ground: String,
     /// Text file with the notice as received.
-    #[arg(long, value_name = "FILE")]
-    received: PathBuf,
+    #[arg(long, value_name = "FILE", required_unless_present = "letter")]
+    received: Option<PathBuf>,
+    /// The claimant's name, with --letter in place of --received.
+    #[arg(
+        long,
+        value_name = "NAME",
+        required_unless_present = "received",
+        conflicts_with = "received"
+    )]
+    claimant: Option<String>,
+    #[command(flatten)]
+    documents: matter::Documents,
     /// How it arrived: letter, e-mail, telephone, in-person or other.
     #[arg(long)]
     means: Option<String>,
@@ -142,6 +161,10 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Show(arguments) => show(&arguments, output),
         Command::Messages(arguments) => messages::run(&arguments, output),
         Command::Open(arguments) => open(&arguments, output),
+        Command::Attach(arguments) => matter::attach(&arguments, output),
+        Command::Matches(arguments) => matter::matches(&arguments, output),
+        Command::Exposure(arguments) => matter::exposure(&arguments, output),
+        Command::Certificate(arguments) => matter::certificate(&arguments, output),
         Command::Step(arguments) => step(&arguments, output),
         Command::Approve(arguments) => approve(&arguments, output),
         Command::File(arguments) => attached::run(&arguments, output),
@@ -155,16 +178,24 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
 fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
     let (cases, is_of_operations) = block_on(async {
         let client = caller.connect().await?;
-        Ok((client.cases().await?, client.own_program().await? == "operations"))
+        Ok((client.cases_with_claimants().await?, client.own_program().await? == "operations"))
     })?;
     if cases.is_empty() {
         output.line("no cases");
     }
-    for CaseInfo { id, program, ground, channel, state, .. } in &cases {
+    for CaseListed { case: CaseInfo { id, program, ground, channel, state, .. }, claimant } in
+        &cases
+    {
+        let claimant = claimant
+            .as_ref()
+            .map(|name| format!("; claimant: {}", plain(name)))
+            .unwrap_or_default();
         let state = super::names::case(state);
         let is_elsewhere = is_of_operations && program != "operations";
         let note = if is_elsewhere { "; only that program's officers can open it" } else { "" };
-        output.line(format_args!("{id}  {state:<21}  {ground}, by {channel}, in {program}{note}"));
+        output.line(format_args!(
+            "{id}  {state:<21}  {ground}, by {channel}, in {program}{claimant}{note}"
+        ));
     }
     output.json(&serde_json::json!({ "cases": cases }));
     Ok(ExitCode::SUCCESS)
@@ -332,18 +363,45 @@ fn others_like(details: &CaseDetails) -> Vec<String> {
 }
 
 fn open(arguments: &OpenArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let path = arguments.received.display();
-    let received = std::fs::read_to_string(&arguments.received)
-        .map_err(|error| Failure::usage(format!("{path}: {error}")))?;
-    let request = OpenCaseRequest {
-        ground: arguments.ground.clone(),
-        received,
-        means: arguments.means.clone(),
-        arrived_on: arguments.arrived.clone(),
+    let documents = arguments.documents.read()?;
+    let text_of = |path: &PathBuf| {
+        std::fs::read_to_string(path).map_err(|error| {
+            Failure::usage(format!(
+                "{}: {error}; --received takes plain text, and --letter any document",
+                path.display()
+            ))
+        })
     };
-    let case = block_on(async { arguments.caller.connect().await?.open_case(&request).await })?;
-    output.good(format_args!("opened: case {case}"));
-    output.json(&serde_json::json!({ "case": case }));
+    let received = arguments.received.as_ref().map(text_of).transpose()?;
+    let ground = arguments.ground.clone();
+    let (means, arrived_on) = (arguments.means.clone(), arguments.arrived.clone());
+    let result = block_on(async {
+        let client = arguments.caller.connect().await?;
+        let case = if let Some(received) = received {
+            client.open_case(&OpenCaseRequest { ground, received, means, arrived_on }).await?
+        } else {
+            let claimant = arguments.claimant.clone().unwrap_or_default();
+            let letter = documents.first().map(|it| it.name.clone()).unwrap_or_default();
+            let request_id =
+                attestry_platform::entropy::random_uuid(&attestry_platform::entropy::OsEntropy);
+            client
+                .open_for_letter(&LetterRequest {
+                    ground,
+                    claimant,
+                    letter,
+                    means,
+                    arrived_on,
+                    request_id,
+                })
+                .await?
+        };
+        output.good(format_args!("opened: case {case}"));
+        matter::attach_and_match(&client, case, documents, output).await.inspect_err(|_| {
+            output
+                .caution(format_args!("case {case} is open; continue with `attestry case attach`"));
+        })
+    })?;
+    output.json(&result);
     Ok(ExitCode::SUCCESS)
 }
 
@@ -382,6 +440,13 @@ fn step(arguments: &StepArguments, output: &Output) -> Result<ExitCode, Failure>
         }
         if reason.as_str() == "contractor-request" {
             output.caution("this reason also erases the contractor's name and e-mail address");
+        }
+        if let Some(end) = client.case_shown(arguments.case).await?.waiting_periods.get(to.as_str())
+        {
+            output.caution(match to {
+CaseState::Upheld | CaseState::PartlyUpheld => format!("the contractor then has time for a counter-notice: nothing can be erased before {end}"),
+_ => format!("this starts a waiting period; counted from today, it ends at {end}"),
+});
         }
         let next = StepDecision { to, reason, statement, lines, evidence, ground };
         let body = next_step(&client, arguments.case, next).await?;

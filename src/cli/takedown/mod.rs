@@ -5,6 +5,7 @@ mod attached;
 pub mod case;
 mod extend;
 pub mod hold;
+mod matter;
 mod messages;
 mod names;
 pub mod notice;

@@ -101,7 +101,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         let client = arguments.caller.connect().await?.for_purpose(&arguments.purpose);
         all_pages(&client, request).await
     })?;
-    show(&all, output);
+    show(&all, &|_| Vec::new(), output);
     show_names(&all.names, output);
     if !arguments.words.is_empty() {
         output.line(
@@ -185,13 +185,20 @@ fn show_failures(failures: &[ReaderFailureInfo], output: &Output) {
     }
 }
 
-fn show(all: &ContentSearchAnswer, output: &Output) {
+pub(super) fn show(
+    all: &ContentSearchAnswer,
+    notes: &dyn Fn(Uuid) -> Vec<String>,
+    output: &Output,
+) {
     if all.search.found.is_empty() && all.other.total == 0 {
         output.line("nothing was found");
     }
     for FoundInfo { submission, program, state, .. } in &all.search.found {
         let state = all.statuses.get(submission).unwrap_or(state);
         output.line(format_args!("{submission}  {state:<11}  in {program}"));
+        for note in notes(*submission) {
+            output.line(format_args!("  {}", printable(&note)));
+        }
         for snippet in all.snippets.iter().filter(|it| it.submission == *submission) {
             let (path, text) = (printable(&snippet.path), printable(&snippet.text));
             output.line(format_args!("  {path}: {text}"));

@@ -127,6 +127,12 @@ impl World {
         self.compare_view(it).await?;
         self.compare_notes(it).await?;
         self.compare_end_client(it).await?;
+        let proof = self.server.service.status_proof(id).await.unwrap();
+        let proves = |status: &str| {
+            String::from_utf8_lossy(&proof).contains(&format!("\"status\":\"{status}\""))
+        };
+        same("proven erased", &proves("erased"), &it.is_erased)?;
+        same("proven cleared", &proves("cleared"), &(status == "cleared"))?;
         self.compare_copies(it).await?;
         if it.is_erased {
             return Ok(());

@@ -227,6 +227,16 @@ impl World {
             json!({ "ground": "gdpr-erasure", "received": format!("{address} wrote about me.") });
         let opened = server.post("/api/v1/cases").json(&body).by(officer).send().await;
         let id = opened.status(201).json()["case"].as_str().unwrap().parse().unwrap();
+        crate::api::matters::attach(
+            server,
+            officer,
+            id,
+            "letter",
+            "letter.txt",
+            b"Please erase it.",
+        )
+        .await
+        .status(201);
         self.decide(Case { id, submission: at, file, is_objection: true }).await;
     }
 

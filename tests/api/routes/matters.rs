@@ -27,6 +27,16 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
             let received = serde_json::json!({ "ground": "gdpr-erasure", "received": "A letter." });
             server.post("/api/v1/cases").json(&received)
         }
+        "POST /api/v1/letters" => {
+            let id = uuid::Uuid::new_v4();
+            server.post("/api/v1/letters").json(&serde_json::json!({ "ground": "trade-secret", "claimant": id, "letter": "a.pdf", "request_id": id }))
+        }
+        "POST /api/v1/cases/{id}/files" | "POST /api/v1/cases/{id}/matches" => server
+            .post(route[5..].replace("{id}", &world.matter(target).case.to_string()))
+            .body("{}"),
+        "GET /api/v1/cases/{id}/exposure" | "GET /api/v1/cases/{id}/certificate" => {
+            server.get(route[4..].replace("{id}", &world.matter(target).case.to_string()))
+        }
         "POST /api/v1/packs" => {
             let of = serde_json::json!({ "case": world.matter(target).case });
             let request = serde_json::json!({ "of": of, "reader": "legal" });

@@ -46,6 +46,9 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         "/notices/{secret}/files" => format!("{}/files", page_of_case().await),
         "/notices/{secret}/received" => format!("{}/received", page_of_case().await),
         "/notices/{secret}/erasure.pdf" => format!("{}/erasure.pdf", page_of_case().await),
+        "/notices/{secret}/status/{id}" => {
+            format!("{}/status/{}", page_of_case().await, world.works_in("pilot"))
+        }
         "/cases/new/{ground}" => "/cases/new/dsa-notice".to_owned(),
         "/cases/{id}" => format!("/cases/{}", world.matter(target).case),
         path if office::has(path) => office::path(world, path, target, caller).await?,
@@ -64,6 +67,22 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
             "--end\r\ncontent-disposition: form-data; name=\"csrf_token\"\r\n\r\n{csrf}\r\n{}",
             FILE.replace("A file.", "Company\nTarnolith")
         ),
+        "POST /cases/{id}/exclusion" => format!("csrf_token={csrf}&name=Brinewell"),
+        "POST /cases/letter" | "POST /cases/{id}/files" => {
+            let once = uuid::Uuid::new_v4().to_string();
+            let fields = [
+                ("csrf_token", csrf),
+                ("once", &once),
+                ("claimant", &once),
+                ("ground", "trade-secret"),
+            ];
+            let fields = fields.map(|(name, value)| {
+                format!(
+                    "--end\r\ncontent-disposition: form-data; name=\"{name}\"\r\n\r\n{value}\r\n"
+                )
+            });
+            fields.concat() + &FILE.replace(" name=\"file\"", " name=\"letter\"")
+        }
         "POST /organizations" => format!("csrf_token={csrf}&name=Tarnolith&to=add"),
         route if programs::has(route) => programs::form(route, caller.name, by_session.as_ref()),
         "POST /language" => "language=de&back=/log".to_owned(),
@@ -115,9 +134,14 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
     };
     let mut call = Call::new(server, method.parse().unwrap(), format!("{path}{query}"));
     if method == "POST" {
-        let has_file =
-            ["POST /notices/{secret}/files", "POST /program/import", "POST /organizations/import"]
-                .contains(&route);
+        let has_file = [
+            "POST /notices/{secret}/files",
+            "POST /cases/letter",
+            "POST /cases/{id}/files",
+            "POST /program/import",
+            "POST /organizations/import",
+        ]
+        .contains(&route);
         let content_type = if has_file { FORM_WITH_FILE } else { FORM };
         call = call.header("content-type", content_type).body(form);
     }

@@ -109,6 +109,12 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/cases", LOG),
     ("POST /api/v1/cases", LOG),
     ("GET /api/v1/cases/{id}", PROGRAMS),
+    ("POST /api/v1/letters", LOG),
+    ("POST /api/v1/cases/{id}/files", PROGRAMS),
+    ("POST /api/v1/cases/{id}/matches", PROGRAMS),
+    ("GET /api/v1/cases/{id}/exposure", PROGRAMS),
+    ("GET /api/v1/cases/{id}/certificate", PROGRAMS),
+    ("GET /api/v1/submissions/{id}/status-proof", WORK),
     ("GET /api/v1/cases/{id}/files/{sha256}", PROGRAMS),
     ("GET /api/v1/cases/{id}/messages", PROGRAMS),
     ("POST /api/v1/cases/{id}/messages/resend", PROGRAMS),
@@ -224,6 +230,11 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /cases/new/{ground}", LOG),
     ("POST /cases/new/{ground}", LOG),
     ("GET /cases/{id}", PROGRAMS),
+    ("POST /cases/letter", LOG),
+    ("POST /cases/{id}/files", PROGRAMS),
+    ("POST /cases/{id}/exclusion", PROGRAMS),
+    ("GET /cases/{id}/exposure", PROGRAMS),
+    ("GET /notices/{secret}/status/{id}", LOG),
     ("GET /cases/{id}/files/{sha256}", PROGRAMS),
     ("POST /cases/{id}/approval", PROGRAMS),
     ("POST /cases/{id}/extension", PROGRAMS),
@@ -357,13 +368,18 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         _ if path.starts_with("/api/v1/keys") || path.starts_with("/api/v1/invitations") => {
             about_keys(world, route, target, caller).await
         }
+        "/api/v1/submissions/{id}/status-proof" => {
+            let id = world.work(caller, target)?.1.id.to_string();
+            send(world.server.get(path.replace("{id}", &id)), caller.key.as_ref()).await
+        }
         _ if path.starts_with("/api/v1/sessions") => session(world, route, target, caller).await,
         _ if path.starts_with("/api/v1/submissions/{id}") || path == "/api/v1/rereads/{id}" => {
             submission(world, route, target, caller).await
         }
         _ if path.starts_with("/api/v1/entries/") => entry(world, route, target, caller).await,
         _ if [
-            "notices", "register", "cases", "holds", "packs", "searches", "removals", "webhooks",
+            "letters", "notices", "register", "cases", "holds", "packs", "searches", "removals",
+            "webhooks",
         ]
         .contains(&path.split('/').nth(3).unwrap_or("")) =>
         {

@@ -20,6 +20,18 @@ impl Member {
         Self { secret, public }
     }
 
+    pub fn write_key(&self, path: &std::path::Path) {
+        let signer =
+            attestry_platform::keys::LocalSigner::from_seed(&self.secret.to_bytes()).unwrap();
+        attestry_platform::keys::file::write(
+            path,
+            &signer,
+            None,
+            &attestry_platform::entropy::OsEntropy,
+        )
+        .unwrap();
+    }
+
     pub fn thumbprint(&self) -> Thumbprint {
         self.public.thumbprint()
     }

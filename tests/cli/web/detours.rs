@@ -27,6 +27,7 @@ fn what_is_written_outlives_a_search() {
     site.shows("Start triage");
     site.fill_in("reason", "content-identified");
     site.fill_in("text", "It is their memo.");
+    site.keys("#supporting > summary", ENTER);
     site.fill_in("evidence", "none");
 
     // The session is over meanwhile, and the key goes with it.
@@ -43,7 +44,7 @@ fn what_is_written_outlives_a_search() {
     site.keys("#words", &format!("nowhere{ENTER}"));
     says(&site, "No submissions found");
     site.enter("button[value=triaged]", "Start triage");
-    let typed = "return ['text', 'concerned'].map(id => document.getElementById(id).value)";
+    let typed = "return ['#text', '#choice [name=concerned]:checked'].map(it => document.querySelector(it).value)";
     assert_eq!(browser.run(typed), json!(["It is their memo.", id]));
 
     // What cannot be used is one key away.

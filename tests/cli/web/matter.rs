@@ -160,6 +160,7 @@ fn a_notice_leads_to_a_verified_certificate_in_three_confirmations() {
 
     change_to(&site, &scene, "lena", &page);
     site.shows(GROUND);
+    browser.click("#other-packs > summary");
     browser.click("#for-legal");
     export(&site, &scene, "#export button");
     release_hold(&site);

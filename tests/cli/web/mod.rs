@@ -10,6 +10,7 @@ mod first_run;
 mod flags;
 mod journey;
 mod keyboard;
+mod letter;
 mod matter;
 mod members;
 mod mishaps;
@@ -119,8 +120,12 @@ pub struct Site {
 
 impl Site {
     pub fn of(scene: &Scene) -> Self {
+        Self::at(scene.url())
+    }
+
+    pub fn at(url: String) -> Self {
         let axe = fs::read_to_string(AXE).expect("axe-core is missing; run tests/run once");
-        Self { browser: Browser::start(), url: scene.url(), axe, complaints: RefCell::default() }
+        Self { browser: Browser::start(), url, axe, complaints: RefCell::default() }
     }
 
     pub fn go(&self, path: &str) {
@@ -142,8 +147,8 @@ impl Site {
     /// Waits until a page or question has this title, and a review page has its document view.
     pub fn shows(&self, title: &str) {
         let script = format!(
-            "const shown = [...document.querySelectorAll('h1')].filter(it => it.offsetParent !== null);\
-             const isLoading = document.querySelector('#view[data-files]:not(:has([aria-busy=false]))') !== null;\
+            "const shown = [...(document.querySelector('#action[open]') ?? document).querySelectorAll('h1')].filter(it => it.offsetParent !== null);\
+             const isLoading = document.querySelector('main[aria-busy], #view[data-files]:not(:has([aria-busy=false]))') !== null;\
              return document.readyState === 'complete' && !isLoading && shown.length === 1 && shown[0].textContent === {}",
             json!(title)
         );

@@ -21,7 +21,13 @@ const WITHDRAWAL: &str = "Consent withdrawal by the contractor";
 pub fn sign(site: &Site, next: &str) {
     site.shows("Review and sign");
     site.browser.wait("return document.getElementById('to-sign').dataset.ready === 'yes'");
+    let is_in_dialog =
+        site.browser.run("return document.querySelector('#action[open]') !== null") == json!(true);
     site.browser.click("#sign");
+    if is_in_dialog {
+        site.browser.wait("return !document.getElementById('action') && !document.getElementById('recorded').hidden");
+        return site.shows(next);
+    }
     site.browser.wait("return !document.getElementById('done').hidden");
     site.shows("Recorded in the log");
     site.press("#done a.button", next);
@@ -117,9 +123,13 @@ fn two_officers_decide_a_case_and_nobody_alone() {
     site.press(&format!("tbody a[href='/cases/{case}']"), WITHDRAWAL);
     site.is_sound("office-case");
     step(&site, "triaged", "Start triage");
-    assert!(site.browser.text("return document.getElementById('concerned').value").contains(&id));
+    assert!(
+        site.browser
+            .text("return document.querySelector('[name=concerned]:checked').value")
+            .contains(&id)
+    );
     site.is_sound("office-step");
-    site.browser.click("main form button");
+    site.press("main form button", "Review and sign");
     site.is_sound("office-sign");
     sign(&site, WITHDRAWAL);
     // Somebody else is faster: what was written is still there.
@@ -174,9 +184,10 @@ fn two_officers_decide_a_case_and_nobody_alone() {
     others_are_told_whose_it_is(&site, &scene, &case);
 }
 
-/// The page to sign came by a form, and so another language leads to the case, where it is sent again.
+/// A confirmation that is closed signs nothing, and another language leads to the case.
 fn another_language_leads_back(site: &Site) {
     site.shows("Review and sign");
+    site.press("#action .close", WITHDRAWAL);
     for (language, title) in
         [("de", "Widerruf der Einwilligung durch den Auftragnehmer"), ("en", WITHDRAWAL)]
     {

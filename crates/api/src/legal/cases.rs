@@ -119,6 +119,9 @@ pub struct CaseShown {
     /// The names of the deadlines that do not run, because a legal hold defers every outstanding deletion.
     #[serde(default)]
     pub paused_deadlines: Vec<String>,
+    /// For each next state that starts a waiting period: when that would end, if the step were taken now.
+    #[serde(default)]
+    pub waiting_periods: std::collections::BTreeMap<String, String>,
 }
 
 /// A case's list as the service has kept it.

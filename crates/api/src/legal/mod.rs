@@ -2,6 +2,8 @@
 
 pub mod cases;
 pub mod holds;
+#[doc(hidden)]
+pub mod matters;
 pub mod notices;
 #[doc(hidden)]
 pub mod organizations;

@@ -14,7 +14,7 @@ pub struct CombinedPackRequest {
     /// What the pack is of.
     pub of: PackSubject,
     /// Whom it is for: `legal` or `auditor` (nothing is withheld), `contractor`, `reviewer`,
-    /// `consumer` or `public`.
+    /// `consumer` or `public`. A case can also be exported for its `claimant`.
     pub reader: String,
     /// Whether to include the submissions' files.
     #[serde(default)]

@@ -52,6 +52,8 @@ pub struct About {
     pub person: Option<Person>,
     /// The files of the drafts and notice attachments in its scope.
     pub other: Vec<Other>,
+    /// Whom the matter of a case is included for, if it is.
+    pub matter: Option<crate::response::Audience>,
 }
 
 /// The first sentence below the facts of a README.
@@ -167,6 +169,12 @@ impl Report {
         facts.push(("Files", if index.natives { "included" } else { "not included" }.to_owned()));
         facts.extend(summary.omitted_versions().map(|it| ("Earlier versions", it)));
         facts.push(("Exported for", audience(index)));
+        facts.extend(about.matter.map(|_| {
+            (
+                "The matter",
+                "matter/response.pdf describes the case, and lists what is withheld".to_owned(),
+            )
+        }));
         facts.push(("As of", format!("{}, the first {} log entries", utc(as_of), index.size)));
         facts_table(&mut document, "What this pack contains", facts);
         document.framed(
@@ -180,7 +188,7 @@ impl Report {
             person.describe(&mut document);
         }
         submissions(&mut document, summary);
-        other::describe(&mut document, &about.other, index.natives);
+        other::describe(&mut document, about, index.natives);
         history(&mut document, &about.history);
         Ok(Self { document, detailed: 0 })
     }
@@ -216,14 +224,14 @@ const fn name(scope: Scope) -> &'static str {
 
 fn audience(index: &CombinedIndex) -> String {
     let withheld = match index.reader.is_shown_all() {
-        true => "nothing was withheld",
+        true => "no statement in it was withheld",
         false => "restricted content was withheld",
     };
     format!("{}: {withheld}", index.reader.as_str())
 }
 
 /// A table of labels and values, without the empty ones.
-fn facts_table(document: &mut Document, summary: &str, facts: Vec<(&str, String)>) {
+pub(crate) fn facts_table(document: &mut Document, summary: &str, facts: Vec<(&str, String)>) {
     let facts = facts.into_iter().filter(|(_, value)| !value.is_empty());
     let rows = facts.map(|(label, value)| [Cell::strong(label), Cell::text(value)]).collect();
     let columns = [22.0, 78.0].map(|share| Column { name: "", share });
@@ -293,6 +301,10 @@ fn history(document: &mut Document, events: &[(CustodyEvent, Option<String>)]) {
 #[must_use]
 pub fn readme(index: &CombinedIndex, about: &About, submissions: usize) -> String {
     let optional = |is_there: bool, line: &'static str| if is_there { line } else { "" };
+    let matter = optional(
+        about.matter.is_some(),
+        "This is a response package: matter/response.pdf describes the whole case, lists the other\nfiles in matter/ and says what is withheld. The rest is the record of its submissions.\n\n",
+    );
     let person = optional(
         about.person.is_some(),
         "person.json      what the service stores about the person\n",
@@ -319,7 +331,7 @@ pub fn readme(index: &CombinedIndex, about: &About, submissions: usize) -> Strin
          Root hash     {root}\n\
          Exported for  {audience}\n\
          \n\
-         {START}\n\
+         {matter}{START}\n\
          \n\
          How to verify this pack\n\
          \n\

@@ -58,18 +58,22 @@ pub fn other_csv(files: &[Other]) -> std::io::Result<Vec<u8>> {
     table.into_inner().map_err(csv::IntoInnerError::into_error)
 }
 
-pub(super) fn describe(document: &mut Document, files: &[Other], has_natives: bool) {
+pub(super) fn describe(document: &mut Document, about: &super::About, has_natives: bool) {
+    let files = &about.other;
     if files.is_empty() {
         return;
     }
     document.section("Drafts and attachments");
     let place = match has_natives {
         true => "The files are in drafts/ and attachments/.",
+        false if about.matter.is_some() => {
+            "The attachments are in matter/documents/. The files of drafts are not in this pack."
+        }
         false => "The files themselves are not in this pack.",
     };
     document.paragraph(&format!(
         "The service also stores these files. A draft holds originals that a portal uploaded, before \
-         anonymization; an attachment came with a notice. No one has attested to them. {place}"
+         anonymization; an attachment belongs to a case. No one has attested to them. {place}"
     ));
     let rows = files.iter().take(ROWS_MAX).map(|file| {
         let kind = if file.kind == "draft" { "Draft" } else { "Attachment to case" };

@@ -34,8 +34,16 @@ async function attachmentOf(file) {
 class AttachedExamination extends Examination {
   /** @returns {Promise<this>} */
   async run() {
+    return this.checkAttached(statementsIn(await attachmentOf(this.file)));
+  }
+
+  /**
+   * @param {Uint8Array[]} sequence
+   * @returns {Promise<this>}
+   */
+  async checkAttached(sequence) {
     const statements = [];
-    for (const bytes of statementsIn(await attachmentOf(this.file))) statements.push(await this.readAttached(bytes));
+    for (const bytes of sequence) statements.push(await this.readAttached(bytes));
     this.statements = statements.sort((a, b) => a.index - b.index);
     const { checkpoint } = statements[statements.length - 1];
     this.index = parseCheckpoint(checkpoint, "the checkpoint");

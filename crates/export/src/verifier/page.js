@@ -291,6 +291,32 @@ async function attachedSections(found, isTrusted) {
 }
 
 /**
+ * @param {StatusExamination} found
+ * @param {boolean} isTrusted
+ * @returns {Promise<HTMLElement[]>}
+ */
+async function statusSections(found, isTrusted) {
+  const { claim, status } = found;
+  const about = html("section", {}, html("h2", {}, say("status-proof")), facts([
+    [say("submission"), code(claim.subject)],
+    [kindName("status"), status === null ? say("status-never") : code([status.status, ...status.purposes].join(", "))],
+    [say("status-as-of"), times(claim.as_of)],
+    ...(await logFacts(found, isTrusted)),
+  ]));
+  return [about, checksSection(found.passed, [say("not-omitted")])];
+}
+
+/**
+ * @param {StatusExamination} found
+ * @returns {string}
+ */
+function statusAge({ claim }) {
+  const hours = Math.trunc((Date.parse(claim.as_of) - Date.now()) / 3_600_000);
+  const relative = new Intl.RelativeTimeFormat(LANGUAGE, { numeric: "auto" });
+  return say("limit-age", { age: hours > -48 ? relative.format(hours, "hour") : relative.format(Math.trunc(hours / 24), "day") });
+}
+
+/**
  * @param {ReleaseExamination} found
  * @param {boolean} isTrusted
  * @returns {Promise<HTMLElement[]>}
@@ -319,6 +345,7 @@ async function showFound(found, isTrusted) {
   const isPdf = found instanceof AttachedExamination;
   let sections;
   if (isRelease) sections = await releaseSections(found, isTrusted);
+  else if (found instanceof StatusExamination) sections = await statusSections(found, isTrusted);
   else if (isPdf) sections = await attachedSections(found, isTrusted);
   else if (found instanceof CombinedExamination) sections = await combinedSections(found, isTrusted);
   else {
@@ -327,7 +354,8 @@ async function showFound(found, isTrusted) {
   }
   if (found.file !== page.pack) return;
   page.release = isRelease ? found : null;
-  const limit = isRelease ? say("limit-recalls") : isPdf ? say("limit-pages") : say("limit-completeness");
+  let limit = isRelease ? say("limit-recalls") : isPdf ? say("limit-pages") : say("limit-completeness");
+  if (found instanceof StatusExamination) limit = statusAge(found);
   if (isTrusted) {
     const seen = found.newest.isWitnessed
       ? say("witnessed")
@@ -523,6 +551,7 @@ function isGenesis(bytes) {
 async function kindOf(file) {
   const head = new Uint8Array(await file.slice(0, POLICY_MAX).arrayBuffer());
   if ((head[0] === 0x50 && head[1] === 0x4b) || (await attachmentOf(file)) !== null) return "pack";
+  if (head[0] === 0xd2 && (await StatusExamination.partsOf(file))) return "pack";
   if (head[0] === 0xd2 && head[1] === 0x84) return (await isGenesis(head)) ? "genesis" : "statement";
   if (sameBytes(head.subarray(0, PROOF_BEGINS.length), PROOF_BEGINS)) return "proof";
   const text = savedText(head);
@@ -539,6 +568,7 @@ async function kindOf(file) {
  */
 async function examinationFor(file) {
   if (await attachmentOf(file).catch(() => null)) return AttachedExamination;
+  if (await StatusExamination.partsOf(file)) return StatusExamination;
   const { entries } = await listArchive(file).catch(() => ({ entries: [] }));
   if (entries.some(({ name }) => name === "pack.json")) return Examination;
   if (entries.some(({ name }) => name === "index.cose")) return CombinedExamination;

@@ -39,6 +39,8 @@ pub(super) fn api() -> OpenApiRouter<AppState> {
         .merge(clearance::flags::routes())
         .merge(legal::cases::routes())
         .merge(legal::attached::routes())
+        .merge(legal::matters::routes())
+        .merge(audit::status_proofs::routes())
         .merge(legal::holds::routes())
         .merge(legal::inventory::routes())
         .merge(legal::retention::routes())

@@ -3,7 +3,10 @@
 use std::{fs::File, io, path::Path};
 
 use attestry_client::{Client, failure::Failure};
-use attestry_platform::keys::file::create_private_directory;
+use attestry_platform::{
+    clock::{Clock as _, SystemClock},
+    keys::file::create_private_directory,
+};
 use attestry_proof::{
     format::Feature,
     log::{tile::parse_bundle, trust::TrustedCheckpoint},
@@ -100,6 +103,7 @@ pub(super) async fn follow_until(
     known: Follower,
     is_full: fn(&Follower) -> bool,
 ) -> Result<(Follower, TrustedCheckpoint), Failure> {
+    let asked_at = SystemClock.now().timestamp();
     let logged = client.about().await?.size;
     let (mut known, mut trusted) = follow_once(client, known, is_full).await?;
     // The checkpoint follows the log by up to a second. Witnesses take longer, and are not waited for.
@@ -109,6 +113,12 @@ pub(super) async fn follow_until(
         }
         tokio::time::sleep(CHECKPOINT_RETRY_DELAY).await;
         (known, trusted) = follow_once(client, known, is_full).await?;
+    }
+    // A cosigned checkpoint that lags the log is only as recent as its cosignatures.
+    let cosigned_at =
+        trusted.cosigners().iter().filter_map(|it| i64::try_from(it.timestamp).ok()).min();
+    if let Some(at) = (known.size().0 >= logged).then_some(asked_at).or(cosigned_at) {
+        known.set_current_at(at);
     }
     Ok((known, trusted))
 }

@@ -18,6 +18,18 @@ use crate::{Service, ServiceError, kernel::access::Stated};
 
 delegate! {
     to audit;
+    #[doc(hidden)]
+    async fn status_proof(&'a self, submission: Uuid) -> Result<Vec<u8>, ServiceError>;
+    #[doc(hidden)]
+    async fn status_proof_by_link(&'a self, secret: &'a str, submission: Uuid) -> Result<Vec<u8>, ServiceError>;
+    #[doc(hidden)]
+    async fn response_package(
+        &'a self,
+        caller: &'a KeyRecord,
+        case: Uuid,
+        request: super::export::PackageRequest,
+        stated: &'a Stated,
+    ) -> Result<super::export::CombinedPack, ServiceError>;
 
     async fn custody(
         &'a self,

@@ -6,6 +6,7 @@ mod facade;
 pub mod fsck;
 pub mod growth;
 mod health;
+mod status_proof;
 pub mod storage;
 
 use std::sync::Arc;

@@ -20,6 +20,8 @@ use crate::{Service, ServiceError, intake::names::Names, kernel::access::Stated}
 
 delegate! {
     to clearance;
+    #[doc(hidden)]
+    async fn signed_file_lists(&'a self, caller: &'a KeyRecord, submission: Uuid) -> Result<super::review::Sides, ServiceError>;
 
     #[doc(hidden)]
     async fn due_second_review(

@@ -124,6 +124,19 @@ struct NotRead {
 }
 
 impl ClearanceService {
+    /// The file lists that the caller signed, also while the files are quarantined.
+    pub(super) async fn signed_file_lists(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+    ) -> Result<Sides, ServiceError> {
+        let record = self.kernel.attestations_for(caller, submission).await?;
+        if !self.kernel.is_theirs(caller, &record).await? {
+            return Err(crate::kernel::read::no_submission(submission));
+        }
+        self.current_sides(submission, &self.kernel.statements_about(submission).await?).await
+    }
+
     /// Everything that a review rests on. The access is logged first.
     ///
     /// # Errors

@@ -71,6 +71,17 @@ impl FileText {
 }
 
 impl IntakeService {
+    /// The text of a file that is in memory.
+    pub(crate) async fn transcribe_upload(
+        &self,
+        name: String,
+        bytes: Vec<u8>,
+    ) -> Result<Transcript, ServiceError> {
+        let reader = self.text_reader(Lane::Request)?.with_ocr(self.pictures.get());
+        let files = InMemory(vec![bytes.into()]);
+        required(self.workers().transcribe(&reader.job([name], &files), TEXT_BYTES_MAX).await)
+    }
+
     pub(crate) fn texts(&self) -> Option<&dyn Texts> {
         self.kernel.ledger.search().texts()
     }
@@ -112,12 +123,7 @@ impl IntakeService {
         name: String,
         bytes: Vec<u8>,
     ) -> Result<Sketch, ServiceError> {
-        let (reader, files) = (
-            self.text_reader(Lane::Request)?.with_ocr(self.pictures.get()),
-            InMemory(vec![bytes.into()]),
-        );
-        let text =
-            required(self.workers().transcribe(&reader.job([name], &files), TEXT_BYTES_MAX).await)?;
+        let text = self.transcribe_upload(name, bytes).await?;
         tokio::task::spawn_blocking(move || Sketch::for_search(&text.body))
             .await
             .map_err(|error| malformed(&error))

@@ -134,3 +134,17 @@ impl Service {
         self.kernel.adopt_policies(policies).await
     }
 }
+
+impl Service {
+    /// Names the organization that runs the service, for its pages and certificates.
+    #[doc(hidden)]
+    pub fn set_operator(&self, name: Option<String>) {
+        *self.kernel.operator.lock() = name;
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub fn operator(&self) -> Option<String> {
+        self.kernel.operator.lock().clone()
+    }
+}

@@ -75,6 +75,8 @@ pub(crate) struct Kernel {
     events: events::Events,
     format: format::State,
     pub(crate) meters: quotas::Meters,
+    /// The name of the organization that runs the service.
+    pub(crate) operator: Mutex<Option<String>>,
 }
 
 impl Kernel {
@@ -106,6 +108,7 @@ impl Kernel {
             events: events::Events::default(),
             format: format::State::new(),
             meters: quotas::Meters::new(),
+            operator: Mutex::new(None),
         });
         if let Some(fence) = kernel.ledger.fence() {
             // An entry encrypted under a cached key that the server lacks could never be read again.

@@ -26,6 +26,81 @@ use super::{
 use crate::ServiceError;
 
 impl Kernel {
+    /// Every entry about a submission, case, hold or release, in log order.
+    pub(crate) async fn all_entries_about(
+        &self,
+        id: Uuid,
+    ) -> Result<Vec<EntryRecord>, ServiceError> {
+        let (subject, limit) = (
+            attestry_proof::cose::Subject::Submission(id),
+            attestry_platform::limits::CUSTODY_EVENTS_MAX,
+        );
+        let mut all: Vec<EntryRecord> = Vec::new();
+        loop {
+            let from = LeafIndex(all.last().map_or(0, |last| last.index.0 + 1));
+            let page = self.ledger.entries_about(subject, from, limit).await?;
+            let is_last = page.len() < limit as usize;
+            all.extend(page);
+            if is_last {
+                return Ok(all);
+            }
+        }
+    }
+
+    /// Visits those of them that have a readable payload, with its bytes.
+    pub(crate) async fn visit_payloads(
+        &self,
+        id: Uuid,
+        mut visit: impl FnMut(&EntryRecord, attestry_proof::payload::Payload, Vec<u8>),
+    ) -> Result<(), ServiceError> {
+        for page in self.all_entries_about(id).await?.chunks(super::statements::EVENTS_PER_QUESTION)
+        {
+            let indices = Vec::from_iter(page.iter().map(|entry| entry.index));
+            for (entry, payload) in page.iter().zip(self.payloads_of(id, &indices).await?) {
+                if let Some((bytes, sealed)) = payload {
+                    visit(entry, attestry_proof::payload::Payload::parse(&bytes, sealed)?, bytes);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The records of any number of submissions.
+    pub(crate) async fn records_of(
+        &self,
+        ids: &[Uuid],
+    ) -> Result<Vec<SubmissionRecord>, ServiceError> {
+        let mut records = Vec::with_capacity(ids.len());
+        for page in ids.chunks(200) {
+            records.extend(self.ledger.people().submissions_among(page).await?);
+        }
+        Ok(records)
+    }
+
+    /// A submission whose attestations the caller may read. In quarantine, its contractor still reads what they signed, which they
+    /// need to answer the case, but not the files.
+    pub(crate) async fn attestations_for(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+    ) -> Result<SubmissionRecord, ServiceError> {
+        let refusal = match self.submission_for(caller, Action::ReadContent, submission).await {
+            Err(refusal @ ServiceError::Forbidden(_)) => refusal,
+            found => return Ok(found?.0),
+        };
+        match self.submission_for(caller, Action::FollowCases, submission).await {
+            Ok((record, _))
+                if record.quarantined
+                    && !record.ordered
+                    && record.owner == caller.key.thumbprint() =>
+            {
+                Ok(record)
+            }
+            Ok(_) | Err(ServiceError::Forbidden(_)) => Err(refusal),
+            Err(error) => Err(error),
+        }
+    }
+
     /// One entry.
     ///
     /// # Errors

@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use attestry_api::legal::matters::{DocumentInfo, DocumentRole, ExposureRow, LetterRequest};
 use attestry_api::legal::organizations::{
     OrganizationChange, OrganizationInfo, OrganizationsChanged,
 };
@@ -50,6 +51,10 @@ use crate::{
 
 delegate_detailed! {
     to legal;
+    #[doc(hidden)]
+    async fn open_for_letter(&'a self, officer: &'a KeyRecord, request: &'a LetterRequest, link_base: &'a str) -> Uuid;
+    #[doc(hidden)]
+    async fn follow_leads(&'a self, officer: &'a KeyRecord, case: Uuid, stated: &'a Stated) -> super::cases::Leads;
 
     async fn found_to_hold(
         &'a self,
@@ -104,6 +109,26 @@ delegate_detailed! {
 
 delegate! {
     to legal;
+    #[doc(hidden)]
+    async fn attach_document(&'a self, officer: &'a KeyRecord, case: Uuid, role: DocumentRole, name: &'a str, bytes: Vec<u8>) -> Result<DocumentInfo, ServiceError>;
+    #[doc(hidden)]
+    async fn case_documents(&'a self, officer: &'a KeyRecord, case: Uuid) -> Result<Vec<DocumentInfo>, ServiceError>;
+    #[doc(hidden)]
+    async fn claimant_of(&'a self, caller: &'a KeyRecord, record: &'a CaseRecord) -> Result<Option<String>, ServiceError>;
+    #[doc(hidden)]
+    async fn case_exposure(&'a self, officer: &'a KeyRecord, case: Uuid) -> Result<Vec<ExposureRow>, ServiceError>;
+    #[doc(hidden)]
+    async fn holds_to_release(&'a self, officer: &'a KeyRecord, case: &'a CaseTold) -> Result<Vec<HoldTold>, ServiceError>;
+    #[doc(hidden)]
+    async fn files_to_choose(&'a self, officer: &'a KeyRecord, submission: Uuid, stated: &'a Stated) -> Result<Vec<(Hash, String)>, ServiceError>;
+    #[doc(hidden)]
+    async fn organizations_in_case(&'a self, officer: &'a KeyRecord, case: &'a CaseTold) -> Result<Vec<(String, bool)>, ServiceError>;
+    #[doc(hidden)]
+    async fn lasting_quarantine(&'a self, record: &'a CaseRecord) -> Result<Vec<Uuid>, ServiceError>;
+    #[doc(hidden)]
+    async fn removed_by_link(&'a self, secret: &'a str) -> Result<Vec<Uuid>, ServiceError>;
+    #[doc(hidden)]
+    async fn own_files_in_case(&'a self, caller: &'a KeyRecord, submission: Uuid, case: &'a OwnCase) -> Result<Option<Vec<String>>, ServiceError>;
 
     #[doc(hidden)]
     async fn organizations(&'a self, officer: &'a KeyRecord) -> Result<Vec<OrganizationInfo>, ServiceError>;
@@ -405,6 +430,21 @@ impl Service {
         self.legal.counter_arrival(&case.history, day).map(drop)
     }
 
+    /// When the waiting period ends that a step to this state would start now, or on the day on which a counter-notice arrived.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn waiting_period(
+        &self,
+        case: &CaseTold,
+        to: attestry_proof::payload::case::CaseState,
+        arrived: Option<Date>,
+    ) -> Option<DateTime<Utc>> {
+        let at = arrived
+            .and_then(|day| self.legal.counter_arrival(&case.history, day).ok())
+            .unwrap_or_else(|| self.now());
+        self.legal.waiting_period(&case.record, to, DateTime::from_timestamp(at, 0)?)
+    }
+
     pub fn faults_in(
         &self,
         notice: &Notice,
@@ -440,7 +480,7 @@ impl Service {
         &'a self,
         secret: &'a str,
     ) -> BoxFuture<'a, Result<Certificate, ServiceError>> {
-        Box::pin(async move { Ok(self.checked_certificate_by_link(secret).await?.0) })
+        Box::pin(async move { of_erasure(self.checked_certificate_by_link(secret).await?.0) })
     }
 
     pub fn certificate_of_case<'a>(
@@ -448,7 +488,7 @@ impl Service {
         caller: &'a KeyRecord,
         case: Uuid,
     ) -> BoxFuture<'a, Result<Certificate, ServiceError>> {
-        Box::pin(async move { Ok(self.checked_certificate_of_case(caller, case).await?.0) })
+        Box::pin(async move { of_erasure(self.checked_certificate_of_case(caller, case).await?.0) })
     }
 
     pub fn certificate_of_submission<'a>(
@@ -458,7 +498,18 @@ impl Service {
         case: Uuid,
     ) -> BoxFuture<'a, Result<Certificate, ServiceError>> {
         Box::pin(async move {
-            Ok(self.checked_certificate_of_submission(caller, submission, case).await?.0)
+            of_erasure(self.checked_certificate_of_submission(caller, submission, case).await?.0)
         })
     }
+}
+
+/// A certificate of quarantine says nothing without its findings.
+fn of_erasure(certificate: Certificate) -> Result<Certificate, ServiceError> {
+    if certificate.erasures.is_empty() {
+        return Err(ServiceError::NotFound {
+            what: "erasure",
+            id: format!("in case {}", certificate.case),
+        });
+    }
+    Ok(certificate)
 }

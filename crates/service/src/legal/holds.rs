@@ -300,6 +300,16 @@ impl LegalService {
         caller: &KeyRecord,
         case: Uuid,
     ) -> Result<Vec<HoldTold>, ServiceError> {
+        self.holds_ever_in_case(caller, case, false).await
+    }
+
+    /// The same, if asked with the released holds on its submissions.
+    pub(super) async fn holds_ever_in_case(
+        &self,
+        caller: &KeyRecord,
+        case: Uuid,
+        with_released: bool,
+    ) -> Result<Vec<HoldTold>, ServiceError> {
         self.case_for(caller, case).await?;
         let (legal, mut ids) = (self.kernel.ledger.legal(), BTreeSet::new());
         for concerned in legal.concerned(case, None, CONCERNED_MAX).await? {
@@ -316,7 +326,7 @@ impl LegalService {
         let mut holds = Vec::new();
         for id in ids {
             match self.hold_of_officer(caller, id).await {
-                Ok(record) if record.released.is_none() => {
+                Ok(record) if with_released || record.released.is_none() => {
                     holds.push(self.tell_hold(record, None).await?);
                 }
                 Ok(_) | Err(ServiceError::NotFound { .. }) => {}

@@ -34,6 +34,15 @@ use crate::{Service, ServiceError};
 
 delegate! {
     to releases;
+    #[doc(hidden)]
+    async fn prompt_lines(
+        &'a self,
+        caller: &'a KeyRecord,
+        release: &'a ReleaseTold,
+        after: Option<Uuid>,
+        limit: u32,
+        session: SessionMethod,
+    ) -> Result<std::collections::BTreeMap<Uuid, String>, ServiceError>;
 
     async fn agreement(
         &'a self,

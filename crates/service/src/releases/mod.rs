@@ -15,6 +15,7 @@ mod narrowed;
 mod notify;
 #[doc(hidden)]
 pub mod preview;
+pub(crate) mod prompts;
 #[doc(hidden)]
 pub mod restriction;
 mod select;

@@ -46,6 +46,12 @@ pub(crate) fn read(mut from: impl Read, policy: &TrustPolicy) -> Result<Follower
     for id in known.bundles_to(&trusted)? {
         let bundle = read_frame(&mut from)?;
         let entries = parse_bundle(&bundle, id.width).map_err(|_| damaged())?;
+        // An export has no date that its reader could trust, but it is no older than its last entry.
+        if let Some(Ok(last)) =
+            entries.last().map(|entry| attestry_proof::cose::SignedStatement::parse_entry(entry))
+        {
+            known.set_current_at(last.header().issued_at);
+        }
         for published in known.take(id, &entries)? {
             known.hear(&published, &read_frame(&mut from)?)?;
         }

@@ -22,6 +22,7 @@ async function offerUnlock() {
 }
 
 async function showKey() {
+  if (!toSign.isConnected) return;
   at("sign").disabled = key === undefined || toSign.dataset.signing !== undefined;
   if (key === undefined) {
     unlocking ??= offerUnlock().catch(() => {
@@ -116,6 +117,8 @@ async function signAll() {
   await submitting?.finish();
   // What the form had (typed.js) is said.
   sessionStorage.removeItem("typed");
+  // On a case's page, matter.js shows the result.
+  if (!dispatchEvent(new Event("signed", { cancelable: true }))) return;
   if (document.querySelector("[data-advance]")) return location.replace(at("next").href);
   // The page came by a form. Whoever comes back to it or loads it anew sees what is next, and signs nothing twice.
   if (location.hash === "") history.replaceState(null, "", at("next").href);

@@ -1,38 +1,45 @@
 // What every page gains from scripts: the reader's own time, buttons that copy, details in print.
 
-for (const time of document.querySelectorAll("time[datetime]")) inOwnTime(time);
+/** @param {ParentNode} root */
+function enhance(root) {
+  for (const time of root.querySelectorAll("time[datetime]")) inOwnTime(time);
 
-// What has to be mended in a form is where whoever sent it goes on, and what is read to them first.
-const toMend = document.querySelector("main .summary[role=alert]");
-if (toMend) {
-  toMend.tabIndex = -1;
-  toMend.focus();
-}
+  // What has to be mended in a form is where whoever sent it goes on, and what is read to them first.
+  const toMend = root.querySelector("main .summary[role=alert]");
+  if (toMend) {
+    toMend.tabIndex = -1;
+    toMend.focus();
+  }
 
-// It leads to the field, which says the same. Fields of one name have other ids, and some are not shown.
-const toField = document.getElementById("mend");
-if (toField) {
-  const named = [...document.getElementsByName(toField.getAttribute("href").slice(1))];
-  const field = named.find((it) => it.type !== "hidden");
-  if (field) toField.href = `#${field.id}`;
-  else toField.removeAttribute("href");
-  if (field && (named.length === 1 || field.type === "radio")) {
-    const place = field.closest(".field");
-    const said = Object.assign(document.createElement("p"), { className: "fault", textContent: toField.textContent });
-    place?.classList.add("faulty");
-    (field.closest(".tick") ?? field).before(said);
-    field.setAttribute("aria-describedby", `mend ${field.getAttribute("aria-describedby") ?? ""}`);
+  // It leads to the field, which says the same. Fields of one name have other ids, and some are not shown.
+  const toField = root.querySelector("#mend");
+  if (toField) {
+    const named = [...document.getElementsByName(toField.getAttribute("href").slice(1))];
+    const field = named.find((it) => it.type !== "hidden");
+    if (field) toField.href = `#${field.id}`;
+    else toField.removeAttribute("href");
+    if (field && (named.length === 1 || field.type === "radio")) {
+      const place = field.closest(".field");
+      const said = Object.assign(document.createElement("p"), { className: "fault", textContent: toField.textContent });
+      place?.classList.add("faulty");
+      (field.closest(".tick") ?? field).before(said);
+      field.setAttribute("aria-describedby", `mend ${field.getAttribute("aria-describedby") ?? ""}`);
+    }
+  }
+
+  for (const button of root.querySelectorAll("button[data-copy]")) {
+    if (!navigator.clipboard) continue;
+    button.hidden = false;
+    button.addEventListener("click", async () => {
+      await navigator.clipboard.writeText(document.getElementById(button.dataset.copy).textContent);
+      button.textContent = button.dataset.done;
+    });
   }
 }
 
-for (const button of document.querySelectorAll("button[data-copy]")) {
-  if (!navigator.clipboard) continue;
-  button.hidden = false;
-  button.addEventListener("click", async () => {
-    await navigator.clipboard.writeText(document.getElementById(button.dataset.copy).textContent);
-    button.textContent = button.dataset.done;
-  });
-}
+enhance(document);
+// A case's page loads its forms in place (matter.js).
+addEventListener("inserted", ({ target }) => enhance(target));
 
 // What comes after # is for the page alone, such as the code of an invitation: another language keeps it.
 document.querySelector("form.languages")?.addEventListener("submit", ({ target }) => {

@@ -2,18 +2,15 @@
 
 use attestry_api::problem::Problem;
 use attestry_export::declaration::Signed;
-use attestry_http::{App, purpose::session_method, routes::intake::submissions::submission_id};
+use attestry_http::{App, routes::intake::submissions::submission_id};
 use attestry_policy::{
     clauses::{ClauseCatalogue, ClauseText, display_markdown},
     questions::Further,
 };
 use attestry_proof::payload::Payload;
-use attestry_service::{
-    kernel::access::Stated,
-    registration::{
-        envelopes::texts_named,
-        interview::{questions::Interview, recall::replies_of},
-    },
+use attestry_service::registration::{
+    envelopes::texts_named,
+    interview::{questions::Interview, recall::replies_of},
 };
 use axum::{
     extract::{Path, State},
@@ -34,8 +31,6 @@ pub(crate) async fn download(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
     let statements = app.service.own_attestations(key, id).await?;
-    let session = session_method(member.caller.session.as_ref());
-    let stated = Stated { purpose: None, note: None, session };
     let payloads: Vec<&Payload> = statements.iter().map(|(_, _, payload)| payload).collect();
     let texts = texts(&payloads, app.service.policies().clauses());
     let answers = answers(&payloads, &texts).unwrap_or_default();
@@ -43,7 +38,7 @@ pub(crate) async fn download(
         signer: app.service.signer_name(key).await?,
         program: key.program.clone(),
         origin: f.origin().to_owned(),
-        sides: app.service.listed_files(key, id, &stated).await?.to_vec(),
+        sides: app.service.signed_file_lists(key, id).await?.to_vec(),
         proof: app.service.own_statements(key, id).await?,
         answers,
         texts: texts.iter().map(|text| display_markdown(text)).collect(),

@@ -41,6 +41,7 @@ use crate::{
     clearance::review::{LISTED, Part},
     frame::Frame,
     identity::session::to_sign_in,
+    legal::accused::Accusation,
     titles::SubmissionNames,
     transparency::log::Before,
     words::Time,
@@ -155,6 +156,7 @@ struct Case {
     is_open: bool,
     /// Whether it erased some of the submission.
     has_erased: bool,
+    accusation: Accusation,
 }
 
 #[derive(Template)]
@@ -220,6 +222,12 @@ pub(crate) async fn show(
         EndClient::Named(name) => name.to_string(),
         EndClient::Undisclosed => f.say("end-client-undisclosed"),
     }));
+    let mut shown_cases = Vec::new();
+    for case in &cases {
+        shown_cases.push(case_of(&f, case, Accusation::of(&app, &f, &caller.key, id, case).await?));
+    }
+    let reads_signed =
+        reads || (is_own && app.service.own_attestations(&caller.key, id).await.is_ok());
     Ok(f.show(&SubmissionPage {
         end_clients,
         f: &f,
@@ -231,7 +239,7 @@ pub(crate) async fn show(
         may_amend,
         is_unfinished: [Standing::Received, Standing::SentBack].contains(&standing),
         reads_files: reads && !is_own,
-        keeps_own: reads && is_own && !record.facts().is_lost,
+        keeps_own: reads_signed && is_own && !record.facts().is_lost,
         pack_for: stated.purpose.filter(|_| exports).map(AccessPurpose::as_str),
         older: older.map(|first| first.index.0),
         purpose: stated.purpose.map(AccessPurpose::as_str),
@@ -248,7 +256,7 @@ pub(crate) async fn show(
         manifests: files(&app, id, &sides, from).await?,
         from,
         kept_back: (is_own && !reads).then(|| kept_back(&record)),
-        cases: cases.iter().map(|case| case_of(&f, case)).collect(),
+        cases: shown_cases,
         readings: app.service.second_readings(&caller.key, id).await?,
         steps: timeline::steps(&app, &f, &caller.key, &events, told).await?,
         titles: SubmissionNames::load(&app, &f, &others).await?,
@@ -320,8 +328,9 @@ fn kept_back(record: &SubmissionRecord) -> &'static str {
     }
 }
 
-fn case_of(f: &Frame, case: &OwnCase) -> Case {
+fn case_of(f: &Frame, case: &OwnCase, accusation: Accusation) -> Case {
     Case {
+        accusation,
         id: case.id,
         ground: case.ground.clone(),
         state: case.state.as_str(),

@@ -1,12 +1,17 @@
-//! Downloads of the certificate of erasure.
+//! Downloads of a case's certificate and status proofs.
 
 use attestry_api::problem::Problem;
-use attestry_export::erasure::{Certificate, Findings};
-use attestry_http::{App, open::FilesNotices, routes::intake::submissions::submission_id};
+use attestry_http::{
+    App,
+    open::FilesNotices,
+    routes::{
+        audit::status_proofs::status_proof_download, intake::submissions::submission_id,
+        legal::matters::certificate_download as download,
+    },
+};
 use axum::{
     extract::{Path, State},
-    http::{StatusCode, header},
-    response::{IntoResponse as _, Response},
+    response::Response,
 };
 use uuid::Uuid;
 
@@ -48,20 +53,12 @@ fn case_id(text: &str) -> Result<Uuid, Problem> {
     text.parse().map_err(|_| Problem::not_found("there is no case with this ID"))
 }
 
-async fn download((certificate, findings): (Certificate, Findings)) -> Result<Response, Problem> {
-    let name = format!("attachment; filename=\"erasure-{}.pdf\"", certificate.case);
-    let typeset = tokio::task::spawn_blocking(move || certificate.to_pdf_with(&findings)).await;
-    let file = typeset.map_err(|error| failed(&error))?.map_err(|error| failed(&error))?;
-    let headers = [
-        (header::CONTENT_TYPE, "application/pdf".to_owned()),
-        (header::CACHE_CONTROL, "private, no-store".to_owned()),
-        (header::CONTENT_DISPOSITION, name),
-    ];
-    Ok((headers, file).into_response())
-}
-
-fn failed(error: &dyn std::fmt::Display) -> Problem {
-    tracing::error!(%error, "a certificate of erasure cannot be made");
-    let detail = "the PDF could not be made; the operator's log says why";
-    Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Internal error", detail)
+/// `GET /notices/{secret}/status/{id}`.
+pub(crate) async fn status_for_claimant(
+    State(app): App,
+    _: FilesNotices,
+    Path((secret, id)): Path<(String, String)>,
+) -> Result<Response, Problem> {
+    let id = submission_id(&id)?;
+    Ok(status_proof_download(id, app.service.status_proof_by_link(&secret, id).await?))
 }

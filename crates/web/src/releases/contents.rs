@@ -12,7 +12,11 @@ use attestry_service::releases::{
 };
 use uuid::Uuid;
 
-use crate::{frame::Frame, intake::submission::size, titles::SubmissionNames};
+use crate::{
+    frame::Frame,
+    intake::submission::size,
+    titles::{SubmissionNames, short_id},
+};
 
 const ROWS_PER_PAGE: u32 = 50;
 /// The card takes several queries per member. Up to this size, it is shown without being asked for.
@@ -46,8 +50,21 @@ impl Contents {
         members.truncate(ROWS_PER_PAGE as usize);
         let ids = Vec::from_iter(members.iter().map(|it| it.submission));
         let names = SubmissionNames::load(app, f, &ids).await?;
+        let mut lines = BTreeMap::new();
+        if let Some(caller) =
+            f.member().map(|it| &it.caller).filter(|_| ids.iter().any(|id| !names.has_title(*id)))
+        {
+            let session = attestry_http::purpose::session_method(caller.session.as_ref());
+            lines = app
+                .service
+                .prompt_lines(&caller.key, release, after, ROWS_PER_PAGE, session)
+                .await?;
+        }
         let row = |member: MemberSummary| Row {
-            name: names.of(member.submission),
+            name: lines.get(&member.submission).map_or_else(
+                || names.of(member.submission),
+                |line| format!("{line} ({})", short_id(member.submission)),
+            ),
             files: member.files.values().map(|(files, _)| files).sum(),
             size: size(member.files.values().map(|(_, bytes)| bytes).sum()),
             member,

@@ -50,6 +50,7 @@ struct DeletionPage<'a> {
     f: &'a Frame,
     url: &'a str,
     row: Row,
+    submissions: &'a [uuid::Uuid],
     /// Digest of the listed submissions.
     shown: Hash,
     /// Whether the copy may have content that must be preserved, so that it cannot be deleted whole.
@@ -164,6 +165,7 @@ async fn ask(
         url: &app.base_url,
         row: Row::named(app, f, request).await?,
         shown: digest(request),
+        submissions: &request.submissions,
         must_preserve: request.is_custodian || suspended > 0,
         today: day_of(sign::now(app)?),
         typed,

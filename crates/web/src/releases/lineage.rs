@@ -110,7 +110,13 @@ async fn page(
         }
         None => {
             let run = Some(of).filter(|run| !run.is_empty());
-            (app.service.uses(key, run, before).await?, Vec::new())
+            (
+                match run {
+                    Some(name) => uses_named(app, key, name, before).await?,
+                    None => app.service.uses(key, None, before).await?,
+                },
+                Vec::new(),
+            )
         }
     };
     let name = match submission.filter(|_| !branches.is_empty()) {
@@ -120,6 +126,26 @@ async fn page(
     let older = uses.last().filter(|_| uses.len() == USES_MAX as usize).map(|told| told.index.0);
     let runs = if is_submission { Vec::new() } else { named_runs(app, f, key, &uses).await? };
     Ok(f.show(&LineagePage { f, of, is_submission, name, branches, runs, older }))
+}
+
+/// A page of the uses whose run or model has this name. Models are not indexed, so the uses are read in order.
+async fn uses_named(
+    app: &AppState,
+    key: &KeyRecord,
+    name: &str,
+    mut before: LeafIndex,
+) -> Result<Vec<UseTold>, Problem> {
+    let (model, mut found) = (name.to_lowercase(), Vec::new());
+    while found.len() < USES_MAX as usize {
+        let page = app.service.uses(key, None, before).await?;
+        let Some(last) = page.last() else { break };
+        before = last.index;
+        found.extend(page.into_iter().filter(|it| {
+            it.said.run.as_str() == name || it.said.model.as_str().to_lowercase() == model
+        }));
+    }
+    found.truncate(USES_MAX as usize);
+    Ok(found)
 }
 
 /// Where a submission went; nowhere also where it is not for the reader, who is told the same.
@@ -159,18 +185,21 @@ pub(super) struct Pictured {
     of: String,
     /// Position of a statement about the run, whose name stands in no address.
     stated: Option<u64>,
+    /// Whether all runs of its model are meant.
+    #[serde(default)]
+    model: bool,
 }
 
 /// `GET /lineage/picture`.
 pub(super) async fn picture(
     State(app): App,
     f: Frame,
-    Query(Pictured { of, stated }): Query<Pictured>,
+    Query(Pictured { of, stated, model }): Query<Pictured>,
 ) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
     let drawn = if let Some(stated) = stated {
-        let uses = uses_of_run(&app, key, LeafIndex(stated)).await?;
+        let uses = uses_of_run(&app, key, LeafIndex(stated), model).await?;
         let ids: BTreeSet<Uuid> =
             uses.iter().flat_map(|told| told.said.members.named()).map(|id| id.0).collect();
         let ids = Vec::from_iter(ids);
@@ -198,11 +227,15 @@ async fn uses_of_run(
     app: &AppState,
     key: &KeyRecord,
     stated: LeafIndex,
+    of_model: bool,
 ) -> Result<Vec<UseTold>, Problem> {
     let before = LeafIndex(stated.0.saturating_add(1));
     let newest = app.service.uses(key, None, before).await?.into_iter().next();
     let told = newest.filter(|told| told.index == stated);
     let told = told.ok_or_else(|| Problem::not_found("there is no such statement about a run"))?;
+    if of_model {
+        return uses_named(app, key, told.said.model.as_str(), LeafIndex(u64::MAX)).await;
+    }
     Ok(app.service.uses(key, Some(told.said.run.as_str()), LeafIndex(u64::MAX)).await?)
 }
 

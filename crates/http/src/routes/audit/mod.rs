@@ -2,3 +2,5 @@
 
 pub mod operations;
 pub mod packs;
+#[doc(hidden)]
+pub mod status_proofs;

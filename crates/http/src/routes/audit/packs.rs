@@ -5,7 +5,7 @@ use attestry_api::{
     problem::Problem,
 };
 use attestry_proof::{format::FormatVersion, pack::Reader, size::TreeSize};
-use attestry_service::audit::export::{PackRequest, PackScope};
+use attestry_service::audit::export::{PackRequest, PackScope, PackageRequest};
 use axum::{
     body::Body,
     extract::{Path, Query, State},
@@ -46,6 +46,13 @@ struct FormatQuery {
     /// The format version of the tools that will verify the pack. Defaults to the log's. Version 3 adds earlier versions
     /// of the work, extracted text, and columns for review platforms.
     format_version: Option<u32>,
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct MatterQuery {
+    /// Whether a case's pack for `legal` has the whole matter, as it is now. By default it does, unless `at` is given.
+    matter: Option<bool>,
 }
 
 impl FormatQuery {
@@ -103,7 +110,7 @@ async fn pack(
 /// and load file. An access record is logged for each submission.
 #[utoipa::path(
     post, path = "/api/v1/packs", operation_id = "export_combined_pack", tag = "Takedown",
-    params(FormatQuery, PurposeQuery), request_body = CombinedPackRequest,
+    params(FormatQuery, MatterQuery, PurposeQuery), request_body = CombinedPackRequest,
     responses(
         (status = 200, body = Vec<u8>, content_type = "application/zip", description = "The audit pack",
             headers(("Attestry-Submissions" = u64, description = "The number of submissions"))),
@@ -118,11 +125,17 @@ async fn combined_pack(
     State(app): App,
     Query(format): Query<FormatQuery>,
     Query(purpose): Query<PurposeQuery>,
+    Query(MatterQuery { matter }): Query<MatterQuery>,
     body: SignedBody,
 ) -> Result<Response, Problem> {
     let stated = purpose.stated_in(body.session.as_ref())?;
     let CombinedPackRequest { of, reader, natives, at } = json_body(&body.bytes)?;
-    let request = PackQuery { natives, redact_for: Some(reader), at }.request()?;
+    let is_for_claimant =
+        reader == attestry_api::legal::matters::CLAIMANT && matches!(of, PackSubject::Case(_));
+    let request = PackQuery { natives, redact_for: Some(reader).filter(|_| !is_for_claimant), at }
+        .request()?;
+    let has_matter =
+        is_for_claimant || (request.reader == Reader::Legal && matter.unwrap_or(at.is_none()));
     let (service, caller) = (&app.service, &body.key);
     let scope = match of {
         PackSubject::Case(id) => PackScope::Case(id),
@@ -133,7 +146,20 @@ async fn combined_pack(
         }
         PackSubject::Submissions(ids) => PackScope::Submissions(ids),
     };
-    let pack = service.combined_pack_in(format.version()?, caller, scope, request, &stated).await?;
+    let format = format.version()?;
+    let pack = match scope {
+        PackScope::Case(case) if has_matter => {
+            service
+                .response_package(
+                    caller,
+                    case,
+                    PackageRequest { is_for_claimant, natives, at: request.at, format },
+                    &stated,
+                )
+                .await?
+        }
+        scope => service.combined_pack_in(format, caller, scope, request, &stated).await?,
+    };
     let (name, count) = (pack.file_name(), pack.submissions());
     let mut response = archive(&name, Body::from_stream(service.send_combined_pack(pack)))?;
     response.headers_mut().insert(HeaderName::from_static(SUBMISSIONS_HEADER), count.into());

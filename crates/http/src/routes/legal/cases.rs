@@ -1,6 +1,6 @@
 //! Takedown cases, for the officers who handle them.
 
-use attestry_api::legal::cases::ListKept;
+use attestry_api::legal::{cases::ListKept, matters::CaseListed};
 use attestry_api::{
     legal::cases::{
         CaseInfo, CaseOpenedInfo, CaseShown, ContractorInfo, ListInfo, OpenCaseRequest,
@@ -55,7 +55,7 @@ pub(in crate::routes) fn case_id(text: &str) -> Result<Uuid, Problem> {
 #[utoipa::path(
     get, path = "/api/v1/cases", operation_id = "list_cases", tag = "Takedown", params(Before),
     responses(
-        (status = 200, body = Vec<CaseInfo>, description = "At most 50, newest first"),
+        (status = 200, body = Vec<CaseListed>, description = "At most 50, newest first"),
         (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a legal officer"),
     ),
@@ -65,9 +65,16 @@ async fn list(
     State(app): App,
     Query(page): Query<Before>,
     caller: Caller,
-) -> Result<Json<Vec<CaseInfo>>, Problem> {
+) -> Result<Json<Vec<CaseListed>>, Problem> {
     let cases = app.service.cases(&caller.key, page.index()).await?;
-    Ok(Json(cases.iter().map(CaseInfo::from).collect()))
+    let mut listed = Vec::new();
+    for record in &cases {
+        listed.push(CaseListed {
+            case: CaseInfo::from(record),
+            claimant: app.service.claimant_of(&caller.key, record).await?,
+        });
+    }
+    Ok(Json(listed))
 }
 
 /// Open a case for a notice or order that arrived by e-mail, post or other means (legal officers).
@@ -129,7 +136,16 @@ async fn show(
         .collect();
     let related_files = lines_of(&app.service.other_versions(&told.concerned).await?);
     let paused_deadlines = app.service.paused_deadlines(&told.record).await?;
+    let period = |to: &&str| {
+        let end = app.service.waiting_period(
+            &told,
+            attestry_proof::payload::case::CaseState::parse(to)?,
+            None,
+        )?;
+        Some(((*to).to_owned(), attestry_api::server::format::time(end.timestamp())))
+    };
     Ok(Json(CaseShown {
+        waiting_periods: told.next.iter().filter_map(period).collect(),
         details: told.into(),
         duplicate_submissions,
         without_address,

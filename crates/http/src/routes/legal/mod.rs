@@ -4,6 +4,8 @@ pub mod attached;
 pub mod cases;
 pub mod holds;
 pub(crate) mod inventory;
+#[doc(hidden)]
+pub mod matters;
 pub mod notices;
 pub(crate) mod organizations;
 pub mod parties;

@@ -43,7 +43,7 @@ use crate::{
     ServiceError,
     audit::AuditService,
     kernel::{access::Stated, authorize::Action, pieces},
-    legal::inventory::ItemKind,
+    legal::{cases::response::Matter, inventory::ItemKind},
 };
 
 /// Submissions that are authorized together, and whose access records share a commit.
@@ -57,6 +57,7 @@ pub struct CombinedPack {
     stated: Stated,
     chosen: Chosen,
     gathering: Gathering,
+    matter: Option<Matter>,
 }
 
 impl CombinedPack {
@@ -71,6 +72,12 @@ impl CombinedPack {
     pub fn file_name(&self) -> String {
         let size = self.gathering.snapshot.head.size;
         match self.chosen.named {
+            Some((_, id))
+                if self.chosen.about.matter
+                    == Some(attestry_export::response::Audience::Claimant) =>
+            {
+                format!("response-for-claimant-{id}-{size}.zip")
+            }
             Some((scope, id)) => format!("pack-{}-{id}-{size}.zip", scope.as_str()),
             None => format!("pack-selection-{size}.zip"),
         }
@@ -102,7 +109,26 @@ impl AuditService {
         request: PackRequest,
         stated: &Stated,
     ) -> Result<CombinedPack, ServiceError> {
+        self.prepare_pack(format, caller, scope, request, stated, None).await
+    }
+
+    /// The same, with the matter of a case if one is given.
+    pub(super) async fn prepare_pack(
+        &self,
+        format: Option<FormatVersion>,
+        caller: &KeyRecord,
+        scope: PackScope,
+        request: PackRequest,
+        stated: &Stated,
+        matter: Option<Matter>,
+    ) -> Result<CombinedPack, ServiceError> {
         let mut chosen = self.choose(caller, &scope, request.reader).await?;
+        if let Some(Matter { response, .. }) = &matter {
+            // Unlike other outside readers, a claimant knows of the case.
+            chosen.named = Some((Scope::Case, response.case));
+            chosen.about.title.clone_from(&response.ground);
+            chosen.about.matter = Some(response.audience);
+        }
         let snapshot = self.kernel.position(request.at).await?;
         let (mut listed, ids) = (0, Vec::from_iter(std::mem::take(&mut chosen.submissions)));
         for some in ids.chunks(TOGETHER) {
@@ -135,7 +161,7 @@ impl AuditService {
             chosen.items.retain(|item| item.record.stored_at <= gathering.as_of.unix_seconds());
         }
         chosen.about.other = self.describe_items(&chosen.items, request.reader).await?;
-        Ok(CombinedPack { officer: caller.clone(), stated, chosen, gathering })
+        Ok(CombinedPack { officer: caller.clone(), stated, chosen, gathering, matter })
     }
 
     /// A pack for a contractor has each submission's names and answers, so it must not have anyone else's work.
@@ -243,6 +269,9 @@ impl<W: Write> Writer<'_, W> {
         }
         self.write_other()?;
         self.write_own_evidence()?;
+        if let Some(matter) = &self.pack.matter {
+            self.service.write_matter(matter, self.index(), &mut self.archive, self.runtime)?;
+        }
         let mut index = self.index();
         let as_of = self.pack.gathering.as_of;
         let report = Report::begin((&index, as_of), &self.pack.chosen.about, &summary);
@@ -282,7 +311,7 @@ impl<W: Write> Writer<'_, W> {
 
     /// Drafts and notice attachments. The export of each draft is logged first.
     fn write_other(&mut self) -> io::Result<()> {
-        let CombinedPack { officer, stated, chosen, gathering } = &self.pack;
+        let CombinedPack { officer, stated, chosen, gathering, .. } = &self.pack;
         if chosen.items.is_empty() {
             return Ok(());
         }

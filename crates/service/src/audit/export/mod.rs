@@ -5,6 +5,7 @@ mod gather;
 mod natives;
 mod other;
 mod own;
+mod package;
 mod people;
 mod scope;
 mod stream;
@@ -25,6 +26,8 @@ use attestry_proof::{
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
+#[doc(hidden)]
+pub use self::package::PackageRequest;
 pub use self::{combined::CombinedPack, scope::PackScope};
 use super::AuditService;
 use crate::{

@@ -6,7 +6,7 @@ use attestry_proof::size::LeafIndex;
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
-use crate::{ServiceError, audit::AuditService, kernel::authorize::Action};
+use crate::{ServiceError, audit::AuditService};
 
 impl AuditService {
     /// The caller's attestations about a submission that count now, then the history of their keys and genesis: a CBOR
@@ -19,8 +19,7 @@ impl AuditService {
         caller: &KeyRecord,
         submission: Uuid,
     ) -> Result<Vec<u8>, ServiceError> {
-        let (record, _) =
-            self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
+        let record = self.kernel.attestations_for(caller, submission).await?;
         if !self.kernel.is_theirs(caller, &record).await? {
             return Err(ServiceError::NotFound {
                 what: "submission of yours",

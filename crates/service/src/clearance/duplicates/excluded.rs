@@ -6,25 +6,33 @@ use std::collections::{BTreeMap, BTreeSet};
 use attestry_store::ledger::SubmissionRecord;
 use uuid::Uuid;
 
-use super::{ClearanceService, Overlap};
+use super::{ClearanceService, Overlap, similar::Reach};
 use crate::{ServiceError, kernel::statements::StatementsAbout};
 
 const RECORDS_AT_ONCE: usize = 200;
 
 impl ClearanceService {
-    /// The contractor's other submissions in the program that share most files of either deliverable.
+    /// The contractor's other submissions in the program that share most files of either deliverable, edited or not.
     async fn resubmissions(
         &self,
         record: &SubmissionRecord,
     ) -> Result<Vec<SubmissionRecord>, ServiceError> {
         let contents = self.contents_of(record.id).await?;
+        let examined = self
+            .examine((record.id, &contents), &Reach::REVIEW.largest(&contents.work), Reach::REVIEW)
+            .await?;
+        let mut overlaps = self.overlaps(record, &contents).await?;
+        overlaps.extend(self.similar_overlaps(record, &examined, Reach::REVIEW).await?);
+        let mut shared = BTreeMap::new();
+        for Overlap { other, is_same_person, files, .. } in overlaps {
+            if is_same_person && other.program == record.program && other.id != record.id {
+                shared.entry(other.id).or_insert((other, BTreeSet::new())).1.extend(files);
+            }
+        }
         let mut found = Vec::new();
-        for Overlap { other, is_same_person, files, .. } in self.overlaps(record, &contents).await?
-        {
-            if is_same_person
-                && other.program == record.program
-                && 2 * files.len()
-                    > contents.work.len().min(self.contents_of(other.id).await?.work.len())
+        for (other, files) in shared.into_values() {
+            if 2 * files.len()
+                > contents.work.len().min(self.contents_of(other.id).await?.work.len())
             {
                 found.push(other);
             }

@@ -67,7 +67,7 @@ impl LegalService {
         let digest = Hash::of(&written);
         let said = self.kernel.ledger.parties().answers(record.id).await?;
         if !is_said(&said, digest) {
-            require_room(&record, &said)?;
+            require_room(&record, &self.by_claimant(record.id, said).await?)?;
             self.require_share(&record, bytes.len() as u64).await?;
             self.store_unstated(record.id, sha256, bytes).await?;
             self.store_unstated(record.id, digest, written).await?;
@@ -114,8 +114,8 @@ impl LegalService {
             if is_said(&said, digest) {
                 return Ok(());
             }
-            require_room(&record, &said)?;
             let found = u32::try_from(said.len()).unwrap_or(u32::MAX);
+            require_room(&record, &self.by_claimant(case, said).await?)?;
             let unchanged = vec![Precondition::Answers { case, found }];
             match self.state_answer(&record, answer, digest, unchanged).await {
                 Err(ServiceError::Log(LogError::Stale(_))) => {}
@@ -178,7 +178,7 @@ fn is_said(said: &[AnswerRecord], digest: Hash) -> bool {
 
 /// The name of a file without folders, and without signs that steer a shell, a header or a reader. Of a
 /// long one the end stays, which says what it is.
-fn harmless(name: &str) -> String {
+pub(super) fn harmless(name: &str) -> String {
     let name = name.rsplit(['/', '\\']).next().unwrap_or_default();
     let letter = |letter: char| match letter {
         ' ' | '-' | '_' | '.' | '(' | ')' => letter,

@@ -1,17 +1,19 @@
-//! The certificate of erasure, for the claimant, the contractor and the officers of a case.
+//! The certificate of erasure or of a lasting quarantine, for the claimant, the contractor and the officers of a case.
 //!
 //! Its proof has no statement or key of the contractor, and no text that anyone wrote in the case.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use attestry_api::legal::matters::Activity;
 use attestry_export::erasure::{Answer, Approval, Certificate, Erasure, Findings, Recipient};
-use attestry_platform::limits::CUSTODY_EVENTS_MAX;
+
 use attestry_proof::{
-    cose::{SignedStatement, Subject},
+    cose::{ContentType, SignedStatement},
     hash::Hash,
     key::Thumbprint,
     payload::{
         Payload,
+        case::CaseState,
         fields::{SubmissionId, Timestamp},
     },
     size::LeafIndex,
@@ -24,11 +26,7 @@ use chrono::DateTime;
 use uuid::Uuid;
 
 use super::{super::recipients::RECIPIENTS_MAX, findings::count_copies_taken};
-use crate::{
-    ServiceError,
-    kernel::{genesis::timestamp, statements::EVENTS_PER_QUESTION},
-    legal::LegalService,
-};
+use crate::{ServiceError, kernel::genesis::timestamp, legal::LegalService};
 
 /// Most submissions in one certificate.
 const SUBMISSIONS_MAX: usize = 1_000;
@@ -57,7 +55,13 @@ impl LegalService {
         caller: &KeyRecord,
         case: Uuid,
     ) -> Result<(Certificate, Findings), ServiceError> {
-        self.certificate(&self.case_for(caller, case).await?, None).await
+        let record = self.case_for(caller, case).await?;
+        let (certificate, mut findings) = self.certificate(&record, None).await?;
+        if self.is_about(caller, &record, &self.concerned_by(case).await?).await? {
+            findings.claimant = None;
+            findings.organization = None;
+        }
+        Ok((certificate, findings))
     }
 
     /// The certificate for one of the caller's own submissions.
@@ -78,17 +82,98 @@ impl LegalService {
         self.certificate(&self.kernel.case_record(case).await?, Some(submission)).await
     }
 
-    async fn certificate(
+    /// The submissions that a case has erased or keeps in quarantine for good, for whoever has its link.
+    pub(crate) async fn removed_by_link(&self, secret: &str) -> Result<Vec<Uuid>, ServiceError> {
+        let record = self.linked(secret).await?;
+        let (_, erased) = self.kernel.ledger.legal().erasures_of(record.id).await?;
+        if erased == 0 || !is_remedied(&record) {
+            return self.lasting_quarantine(&record).await;
+        }
+        let listed = Vec::from_iter(
+            self.concerned_by(record.id)
+                .await?
+                .iter()
+                .take(SUBMISSIONS_MAX)
+                .map(|it| it.submission),
+        );
+        Ok(self
+            .kernel
+            .records_of(&listed)
+            .await?
+            .iter()
+            .filter(|it| it.ordered || it.quarantined)
+            .map(|it| it.id)
+            .collect())
+    }
+
+    /// The submissions that a case keeps in quarantine as its remedy, and that are in fact out of use.
+    pub(in crate::legal) async fn lasting_quarantine(
+        &self,
+        record: &CaseRecord,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        if !is_remedied(record) {
+            return Ok(Vec::new());
+        }
+        let locked = self
+            .kernel
+            .records_of(&self.kernel.ledger.parties().locked_by(record.id).await?)
+            .await?;
+        Ok(locked
+            .iter()
+            .filter(|it| it.quarantined && it.cleared.is_empty() && !it.ordered)
+            .map(|it| it.id)
+            .collect())
+    }
+
+    /// Adds what a certificate of quarantine rests on: the officer's step, the public statuses, and the exposure.
+    async fn add_quarantine(
+        &self,
+        case: Uuid,
+        proof: &mut Proof,
+        signed: &mut HashMap<Hash, bool>,
+        findings: &mut Findings,
+    ) -> Result<(), ServiceError> {
+        let mut decision = None;
+        self.kernel.visit_payloads(case, |entry, payload, _| {
+if matches!(payload, Payload::CaseStep(step) if step.body().to == CaseState::Propagating) {
+decision = Some((entry.leaf_hash, true));
+}
+}).await?;
+        signed.extend(decision);
+        for submission in &findings.quarantined {
+            Box::pin(self.publish_status(*submission)).await?;
+            let entries = self.kernel.all_entries_about(*submission).await?;
+            if let Some(status) =
+                entries.iter().rfind(|it| it.content_type == ContentType::Status.as_str())
+            {
+                let digest = SignedStatement::parse_entry(&status.entry)?.payload_digest();
+                proof.insert(status.index, Some(self.kernel.public_payload(digest).await?));
+            }
+        }
+        let mut targets = self.concerned_by(case).await?;
+        targets.retain(|it| findings.quarantined.contains(&it.submission));
+        let exposure = Box::pin(self.exposure(case, &targets)).await?;
+        findings.downloads = exposure.count(Activity::Downloaded);
+        findings.exports = exposure.count(Activity::Exported);
+        self.add_leftovers(case, &targets, findings).await
+    }
+
+    pub(super) async fn certificate(
         &self,
         record: &CaseRecord,
         only: Option<Uuid>,
     ) -> Result<(Certificate, Findings), ServiceError> {
         let case = record.id;
         let (_, erased_in_case) = self.kernel.ledger.legal().erasures_of(case).await?;
+        let mut quarantined = Vec::new();
         if erased_in_case == 0 {
-            return Err(nothing_erased(case));
+            quarantined = self.lasting_quarantine(record).await?;
+            quarantined.retain(|id| only.is_none_or(|only| only == *id));
         }
+        let has_more_quarantined = quarantined.len() > SUBMISSIONS_MAX;
+        quarantined.truncate(SUBMISSIONS_MAX);
         let submissions: Vec<Uuid> = match only {
+            _ if erased_in_case == 0 => Vec::new(),
             Some(submission) => vec![submission],
             None => self.concerned_by(case).await?.iter().map(|it| it.submission).collect(),
         };
@@ -101,8 +186,18 @@ impl LegalService {
             not_erased += usize::from(found.is_empty());
             erasures.extend(found);
         }
-        if erasures.is_empty() {
+        if erasures.is_empty() && quarantined.is_empty() {
             return Err(nothing_erased(case));
+        }
+        findings.quarantined = quarantined;
+        if erasures.is_empty() {
+            Box::pin(self.add_quarantine(case, &mut proof, &mut signed, &mut findings)).await?;
+        }
+        findings.operator.clone_from(&self.kernel.operator.lock());
+        findings.decision = decision_in(&self.kernel.ledger.legal().case_history(case).await?)?;
+        if only.is_none() {
+            findings.claimant = self.notice_line(record, "claimant").await?;
+            findings.organization = self.notice_line(record, "employer").await?;
         }
         let drafts = match (self.kernel.ledger.legal().inventory(), only) {
             (Some(store), None) => store.draft_erasures(case).await?,
@@ -120,7 +215,9 @@ impl LegalService {
         let (recipients, has_more) = self.recipients_certified(case, only).await?;
         proof.extend(recipients.iter().filter_map(|it| Some((LeafIndex(it.index?), None))));
         let (proof, checkpoint) = self.prove(proof).await?;
-        Box::pin(self.check_erasures(case, &erasures, &mut findings)).await?;
+        if !erasures.is_empty() {
+            Box::pin(self.check_erasures(case, &erasures, &mut findings)).await?;
+        }
         let certificate = Certificate {
             case: SubmissionId(case),
             ground: self.ground_of_case(record),
@@ -130,7 +227,10 @@ impl LegalService {
             erasures,
             not_erased,
             drafts_not_erased: drafts.iter().filter(|(.., is_done)| !is_done).count(),
-            is_shortened: is_partial || has_more || submissions.len() > SUBMISSIONS_MAX,
+            is_shortened: is_partial
+                || has_more
+                || has_more_quarantined
+                || submissions.len() > SUBMISSIONS_MAX,
             approvals,
             recipients,
             proof,
@@ -148,33 +248,27 @@ impl LegalService {
         findings: &mut Findings,
     ) -> Result<Vec<Erasure>, ServiceError> {
         let (mut orders, mut erasures, mut opened) = (HashMap::new(), Vec::new(), Vec::new());
-        let entries = self.all_entries_about(submission).await?;
-        for page in entries.chunks(EVENTS_PER_QUESTION) {
-            let indices: Vec<LeafIndex> = page.iter().map(|entry| entry.index).collect();
-            let payloads = self.kernel.payloads_of(submission, &indices).await?;
-            for (entry, payload) in page.iter().zip(payloads) {
-                let Some((bytes, sealed)) = payload else { continue };
-                match Payload::parse(&bytes, sealed)? {
-                    Payload::ErasureOrdered(order) if order.body().case.0 == case => {
-                        orders.insert(entry.leaf_hash, (entry.index, bytes, order.body().clone()));
-                    }
-                    Payload::Erased(erased) => {
-                        let erased = erased.body().clone();
-                        let Some((at, text, order)) = orders.remove(&erased.order.0) else {
-                            continue;
-                        };
-                        proof.extend([(at, Some(text)), (entry.index, Some(bytes))]);
-                        signed.extend([(order.decision.0, true), (order.approval.0, false)]);
-                        let (scope, index) = (order.scope, entry.index.0);
-                        erasures.push(Erasure { scope, erased, index, draft: None });
-                    }
-                    Payload::Access(access) => {
-                        opened.push((entry.index.0, access.body().act, access.body().object));
-                    }
-                    _ => {}
+        self.kernel
+            .visit_payloads(submission, |entry, payload, bytes| match payload {
+                Payload::ErasureOrdered(order) if order.body().case.0 == case => {
+                    orders.insert(entry.leaf_hash, (entry.index, bytes, order.body().clone()));
                 }
-            }
-        }
+                Payload::Erased(erased) => {
+                    let erased = erased.body().clone();
+                    let Some((at, text, order)) = orders.remove(&erased.order.0) else {
+                        return;
+                    };
+                    proof.extend([(at, Some(text)), (entry.index, Some(bytes))]);
+                    signed.extend([(order.decision.0, true), (order.approval.0, false)]);
+                    let (scope, index) = (order.scope, entry.index.0);
+                    erasures.push(Erasure { scope, erased, index, draft: None });
+                }
+                Payload::Access(access) => {
+                    opened.push((entry.index.0, access.body().act, access.body().object));
+                }
+                _ => {}
+            })
+            .await?;
         count_copies_taken(findings, &erasures, &opened);
         Ok(erasures)
     }
@@ -185,13 +279,10 @@ impl LegalService {
         signed: &HashMap<Hash, bool>,
     ) -> Result<Vec<Approval>, ServiceError> {
         let mut approvals = Vec::new();
-        for entry in self.all_entries_about(case).await? {
+        for entry in self.kernel.all_entries_about(case).await? {
             let Some(is_decision) = signed.get(&entry.leaf_hash).copied() else { continue };
             let key = issuer(&entry)?;
-            let name = match self.kernel.key(key).await?.person {
-                Some(person) => self.identity.profile(person).await?.map(|profile| profile.name),
-                None => None,
-            };
+            let name = self.name_of(key).await?;
             let times = self.kernel.ledger.committed_at(&[entry.index]).await?;
             let at = time(times.first().copied().flatten().unwrap_or_default() / 1000)?;
             let appointment = self.identity.appointment(key, true).await?;
@@ -254,7 +345,7 @@ impl LegalService {
     }
 
     /// The entries as transparent statements, then their signers' enrollments and genesis; and the checkpoint.
-    async fn prove(&self, proof: Proof) -> Result<(Vec<u8>, (u64, Hash)), ServiceError> {
+    pub(super) async fn prove(&self, proof: Proof) -> Result<(Vec<u8>, (u64, Hash)), ServiceError> {
         let last = proof.keys().next_back().copied().unwrap_or(LeafIndex(0));
         let snapshot = self.releases.snapshot_with(last).await?;
         let (mut sequence, mut signers) = (Vec::new(), BTreeSet::new());
@@ -276,27 +367,33 @@ impl LegalService {
         sequence.extend(public.into_iter().flatten());
         Ok((sequence, (snapshot.head.size.0, snapshot.head.root)))
     }
+}
 
-    async fn all_entries_about(&self, id: Uuid) -> Result<Vec<EntryRecord>, ServiceError> {
-        let (mut all, mut from) = (Vec::new(), LeafIndex(0));
-        loop {
-            let subject = Subject::Submission(id);
-            let page = self.kernel.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
-            let Some(last) = page.last() else { return Ok(all) };
-            from = LeafIndex(last.index.0 + 1);
-            all.extend(page);
-        }
-    }
+const fn is_remedied(record: &CaseRecord) -> bool {
+    matches!(record.state, CaseState::Propagating | CaseState::Closed)
+}
+
+/// The decision that the latest remedy rests on, with its time.
+fn decision_in(
+    history: &[(CaseState, i64)],
+) -> Result<Option<(CaseState, Timestamp)>, ServiceError> {
+    let before_remedy = history
+        .iter()
+        .rev()
+        .skip_while(|(state, _)| !matches!(state, CaseState::Remediating | CaseState::Propagating));
+    let mut decisions = before_remedy
+        .filter(|(state, _)| matches!(state, CaseState::Upheld | CaseState::PartlyUpheld));
+    decisions.next().map(|(state, at)| Ok((*state, time(*at)?))).transpose()
 }
 
 fn issuer(entry: &EntryRecord) -> Result<Thumbprint, ServiceError> {
     Ok(SignedStatement::parse_entry(&entry.entry)?.header().issuer)
 }
 
-fn time(seconds: i64) -> Result<Timestamp, ServiceError> {
+pub(super) fn time(seconds: i64) -> Result<Timestamp, ServiceError> {
     timestamp(DateTime::from_timestamp(seconds, 0).unwrap_or_default())
 }
 
 fn nothing_erased(case: Uuid) -> ServiceError {
-    ServiceError::NotFound { what: "erasure", id: format!("in case {case}") }
+    ServiceError::NotFound { what: "erasure or lasting quarantine", id: format!("in case {case}") }
 }

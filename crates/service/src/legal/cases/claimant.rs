@@ -226,6 +226,7 @@ impl LegalService {
         let rules = rules_of(&policies)?;
         let ground = rules.ground(&record.ground).ok_or_else(|| unruled(&record.ground))?;
         let answers = self.kernel.ledger.parties().answers(record.id).await?;
+        let answers = self.by_claimant(record.id, answers).await?;
         let steps = self.steps_told(record.id, rules).await?;
         let asks = steps.last().filter(|_| record.state == CaseState::NeedsInfo).cloned();
         let fields = rules.form(ground).map(|form| fields_of(rules, form)).unwrap_or_default();
@@ -255,7 +256,9 @@ impl LegalService {
         for said in self.kernel.ledger.parties().answers(record.id).await? {
             let bytes = self.small(record.id, said.sha256).await?.unwrap_or_default();
             if let Ok(answer) = serde_json::from_slice::<Answer>(&bytes) {
-                notice.fields.extend(answer.fields);
+                if answer.says != AnswerSays::FileSent {
+                    notice.fields.extend(answer.fields);
+                }
                 notice.files.extend(answer.files);
             }
         }

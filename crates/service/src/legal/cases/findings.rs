@@ -94,7 +94,7 @@ impl LegalService {
     ) -> Result<(), ServiceError> {
         let targets: Vec<ConcernedSubmission> = erasures.iter().map(target_of).collect();
         found.still_readable.extend(self.still_readable(&Vec::from_iter(&targets)).await?);
-        let mut copies = BTreeSet::new();
+
         for (erasure, ConcernedSubmission { submission, files }) in erasures.iter().zip(&targets) {
             if erasure.draft.is_some() {
                 continue;
@@ -102,11 +102,25 @@ impl LegalService {
             let unknown =
                 self.intake.never_held(*submission, files.as_deref().unwrap_or_default()).await?;
             found.never_held.extend(unknown.into_iter().map(|file: Hash| (*submission, file)));
-            copies
-                .extend(self.intake.flagged_for(*submission).await?.iter().map(|it| it.submission));
         }
         found.related_files =
             BTreeSet::from_iter(self.intake.other_versions(&targets).await?).len();
+        self.add_leftovers(case, &targets, found).await
+    }
+
+    /// Adds what lies outside these submissions: copies in others, reported uses, and records that a restore may have lost.
+    pub(super) async fn add_leftovers(
+        &self,
+        case: Uuid,
+        targets: &[ConcernedSubmission],
+        found: &mut Findings,
+    ) -> Result<(), ServiceError> {
+        let mut copies = BTreeSet::new();
+        for target in targets {
+            copies.extend(
+                self.intake.flagged_for(target.submission).await?.iter().map(|it| it.submission),
+            );
+        }
         copies.retain(|copy| targets.iter().all(|it| it.submission != *copy));
         for copy in copies {
             if let Some(copy) = self.kernel.ledger.submission(copy).await?.filter(|it| !it.ordered)
@@ -115,16 +129,21 @@ impl LegalService {
                 found.copies_cleared += usize::from(!copy.cleared.is_empty());
             }
         }
-        let successions = self.kernel.log.lineage().successions().iter();
-        let mut lossy =
-            successions.filter(|it| it.last_head.as_ref().is_none_or(|head| head.size > it.size));
-        if let Some(restored) = lossy.next_back().map(|it| it.size) {
-            for target in &targets {
-                let record = self.kernel.ledger.submission(target.submission).await?;
-                found.has_lost_records |= record.is_some_and(|it| it.opened.0 < restored);
-            }
-        }
-        self.add_uses(case, &targets, found).await
+        found.has_lost_records = self.may_have_lost_records(targets).await?;
+        self.add_uses(case, targets, found).await
+    }
+
+    /// Whether a restore lost entries after one of these submissions was made.
+    pub(super) async fn may_have_lost_records(
+        &self,
+        targets: &[ConcernedSubmission],
+    ) -> Result<bool, ServiceError> {
+        let mut successions = self.kernel.log.lineage().successions().iter();
+        let lossy =
+            successions.rfind(|it| it.last_head.as_ref().is_none_or(|head| head.size > it.size));
+        let Some(restored) = lossy.map(|it| it.size) else { return Ok(false) };
+        let ids = Vec::from_iter(targets.iter().map(|it| it.submission));
+        Ok(self.kernel.records_of(&ids).await?.iter().any(|it| it.opened.0 < restored))
     }
 
     /// Adds the runs that used these submissions, in a release that had what the case erased.

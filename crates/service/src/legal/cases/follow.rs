@@ -146,6 +146,11 @@ impl LegalService {
         Ok(())
     }
 
+    /// Publishes a submission's status, if it changed since it was last logged.
+    pub(crate) async fn publish_status(&self, submission: Uuid) -> Result<(), ServiceError> {
+        self.clearance.publish_status(submission).await
+    }
+
     /// Opens the case of every withdrawal that has none, which is what quarantines the work.
     pub(crate) async fn open_withdrawal_cases(&self) -> Result<(), ServiceError> {
         let mut previous = Vec::new();

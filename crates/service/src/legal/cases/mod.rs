@@ -11,14 +11,18 @@ mod claimant;
 mod counter;
 #[doc(hidden)]
 pub mod deletions;
+mod documents;
+mod exposure;
 mod extend;
 mod files;
 mod findings;
 mod follow;
 mod forms;
+mod leads;
 mod letters;
 mod list;
 mod marks;
+mod matter;
 mod mistakes;
 mod misuse;
 mod next;
@@ -27,6 +31,7 @@ mod open;
 mod related;
 mod reminders;
 pub(super) mod requester;
+pub(crate) mod response;
 mod restored;
 mod retention;
 mod route;
@@ -57,6 +62,8 @@ pub use self::{
 
 #[doc(hidden)]
 pub use self::{
+    documents::check_document,
+    leads::Leads,
     next::{CaseAction, Obstacle},
     requester::Identity,
 };

@@ -28,8 +28,6 @@ use crate::{Rejection, ServiceError, kernel::judgement::Judgement, legal::LegalS
 pub(crate) const DUPLICATE: &str = "duplicate";
 /// Reason of a step for which nothing came by the case link.
 const NO_ANSWER: &str = "no-answer";
-/// Submissions whose owners are looked up in one query.
-const OWNERS_AT_ONCE: usize = 200;
 /// What a step may have to wait for.
 const AWAITED: [Need; 5] = [
     Need::SecondOfficer,
@@ -200,8 +198,13 @@ impl LegalService {
             _ => return Ok(None),
         };
         let answers = self.kernel.ledger.parties().answers(record.id).await?;
-        if !answers.iter().any(|it| it.says == says && it.index > record.step) {
-            let found = u32::try_from(answers.len()).unwrap_or(u32::MAX);
+        let found = u32::try_from(answers.len()).unwrap_or(u32::MAX);
+        if !self
+            .by_claimant(record.id, answers)
+            .await?
+            .iter()
+            .any(|it| it.says == says && it.index > record.step)
+        {
             return Ok(Some(Precondition::Answers { case: record.id, found }));
         }
         let reason = way_on.to_owned();
@@ -375,10 +378,11 @@ impl LegalService {
         is_restoring: bool,
     ) -> Result<bool, ServiceError> {
         let mut by_program: BTreeMap<String, BTreeSet<Uuid>> = BTreeMap::new();
-        for it in concerned {
-            let Some(record) = self.kernel.ledger.submission(it.submission).await? else {
-                continue;
-            };
+        for record in self
+            .kernel
+            .records_of(&Vec::from_iter(concerned.iter().map(|it| it.submission)))
+            .await?
+        {
             if record.held || (!is_restoring && self.kernel.destroyer().is_held(record.id).await?) {
                 return Ok(true);
             }
@@ -395,12 +399,8 @@ impl LegalService {
     }
 
     async fn any_ordered(&self, concerned: &[ConcernedSubmission]) -> Result<bool, ServiceError> {
-        for it in concerned {
-            if self.kernel.ledger.submission(it.submission).await?.is_some_and(|it| it.ordered) {
-                return Ok(true);
-            }
-        }
-        Ok(false)
+        let ids = Vec::from_iter(concerned.iter().map(|it| it.submission));
+        Ok(self.kernel.records_of(&ids).await?.iter().any(|it| it.ordered))
     }
 
     /// Whether another officer, who is known to be another person, agreed to the decision that the
@@ -442,11 +442,8 @@ impl LegalService {
         key: &KeyRecord,
         submissions: &[Uuid],
     ) -> Result<bool, ServiceError> {
-        let mut owners = HashSet::new();
-        for page in submissions.chunks(OWNERS_AT_ONCE) {
-            let records = self.kernel.ledger.people().submissions_among(page).await?;
-            owners.extend(records.iter().map(|it| it.owner));
-        }
+        let owners: HashSet<_> =
+            self.kernel.records_of(submissions).await?.iter().map(|it| it.owner).collect();
         for owner in owners {
             if self.kernel.is_same_person(key, &*self.kernel.key(owner).await?).await? {
                 return Ok(true);

@@ -104,6 +104,26 @@ impl LegalService {
         Ok(cases.into_iter().map(|(_, case)| case).collect())
     }
 
+    /// The paths of the files that a case lists in one of the caller's submissions; `None` if it lists the whole submission.
+    pub(in crate::legal) async fn own_files_in_case(
+        &self,
+        caller: &KeyRecord,
+        submission: Uuid,
+        case: &OwnCase,
+    ) -> Result<Option<Vec<String>>, ServiceError> {
+        let listed =
+            self.concerned_by(case.id).await?.into_iter().find(|it| it.submission == submission);
+        let Some(files) = listed.and_then(|it| it.files) else { return Ok(None) };
+        let stored = match self.kernel.attestations_for(caller, submission).await {
+            Ok(record) if !record.ordered => self.intake.listed_files(submission).await?,
+            Ok(_) | Err(ServiceError::Forbidden(_)) => Vec::new(),
+            Err(error) => return Err(error),
+        };
+        Ok(Some(
+            stored.into_iter().filter(|it| files.contains(&it.sha256)).map(|it| it.path).collect(),
+        ))
+    }
+
     async fn own_case(
         &self,
         record: &CaseRecord,

@@ -481,7 +481,7 @@ impl LegalService {
         }
     }
 
-    pub(in crate::legal) async fn small(
+    pub(crate) async fn small(
         &self,
         id: Uuid,
         sha256: Hash,

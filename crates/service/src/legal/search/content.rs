@@ -73,6 +73,8 @@ pub struct ContentSearched {
 enum Sought {
     Words(Vec<String>),
     Like(Sketch),
+    /// The first words of any file.
+    Beginning,
 }
 
 impl Sought {
@@ -80,7 +82,7 @@ impl Sought {
     fn full_score(&self) -> usize {
         match self {
             Self::Words(words) => words.len(),
-            Self::Like(_) => 1,
+            Self::Like(_) | Self::Beginning => 1,
         }
     }
 
@@ -88,11 +90,11 @@ impl Sought {
     fn passage(&self, transcript: &Transcript) -> Option<(usize, String)> {
         match self {
             Self::Words(words) => best_passage(words, [&transcript.body, &transcript.rest]),
-            Self::Like(example) => {
-                example.finds(&Sketch::for_search(&transcript.body)).then(|| {
-                    let beginning: String = transcript.body.chars().take(SNIPPET_CHARS).collect();
-                    (1, format!("{} \u{2026}", tidy(&beginning)))
-                })
+            Self::Like(example) if !example.finds(&Sketch::for_search(&transcript.body)) => None,
+            Self::Like(_) | Self::Beginning => {
+                let beginning =
+                    tidy(&transcript.body.chars().take(SNIPPET_CHARS).collect::<String>());
+                (!beginning.is_empty()).then(|| (1, format!("{beginning} \u{2026}")))
             }
         }
     }
@@ -201,6 +203,36 @@ impl LegalService {
             }
             (None, None) => return Ok(answer),
         });
+        self.add_snippets(officer, &ids, sought, &mut answer, stated).await?;
+        Ok(answer)
+    }
+
+    /// Gives each result that has no snippet the beginning of one of its files.
+    pub(in crate::legal) async fn add_previews(
+        &self,
+        officer: &KeyRecord,
+        answer: &mut ContentSearched,
+        stated: &Stated,
+    ) -> Result<(), ServiceError> {
+        let ids = Vec::from_iter(
+            answer
+                .searched
+                .found
+                .iter()
+                .map(|it| it.0.id)
+                .filter(|id| !answer.snippets.contains_key(id)),
+        );
+        self.add_snippets(officer, &ids, Arc::new(Sought::Beginning), answer, stated).await
+    }
+
+    async fn add_snippets(
+        &self,
+        officer: &KeyRecord,
+        ids: &[Uuid],
+        sought: Arc<Sought>,
+        answer: &mut ContentSearched,
+        stated: &Stated,
+    ) -> Result<(), ServiceError> {
         let (reader, until) =
             (self.intake.text_reader(Lane::Request)?, Instant::now() + SNIPPETS_WITHIN);
         for some in ids.chunks(AT_ONCE) {
@@ -215,14 +247,14 @@ impl LegalService {
             }
         }
         let mut noting = Vec::new();
-        for (id, snippet) in &answer.snippets {
+        for (id, snippet) in answer.snippets.iter().filter(|(id, _)| ids.contains(id)) {
             let opened = (AccessAct::View, AccessObject::File(Digest(snippet.sha256)));
             noting.push(self.kernel.note_access(officer, *id, opened, stated));
         }
         for noted in join_all(noting).await {
             noted?;
         }
-        Ok(answer)
+        Ok(())
     }
 
     async fn snippet(

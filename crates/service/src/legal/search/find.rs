@@ -299,7 +299,7 @@ impl LegalService {
     }
 
     /// The program whose submissions are searched, if the rules let the officer.
-    async fn program_to_search(
+    pub(in crate::legal) async fn program_to_search(
         &self,
         officer: &KeyRecord,
         looked_for: &LookedFor,

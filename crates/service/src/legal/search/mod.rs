@@ -11,6 +11,7 @@ mod failures;
 mod find;
 pub(super) mod item_reads;
 mod items;
+mod mentions;
 mod names;
 mod query;
 mod suggestions;
@@ -32,3 +33,4 @@ impl LegalService {
         self.intake.follow_log().await
     }
 }
+pub(super) use self::mentions::Resemblance;

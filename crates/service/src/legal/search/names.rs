@@ -56,11 +56,17 @@ fn patterns_of_name(written: &str) -> Vec<Pattern> {
 pub(super) fn patterns_of(alternative: &str) -> Vec<Pattern> {
     let phrases =
         alternative.split('"').skip(1).step_by(2).take(alternative.matches('"').count() / 2);
-    // The words of `Johnson & Johnson` are in every text with one Johnson.
-    let is_doubled =
-        matches!(&OrganizationName::parse(alternative).words[..], [one, other] if one == other);
+    // The loose words of `Johnson & Johnson` or `Senior plc` are in many unrelated texts.
+    let name = OrganizationName::parse(alternative);
+    let is_doubled = matches!(&name.words[..], [one, other] if one == other);
+    let is_company = !name.legal_form.is_empty()
+        && (name.words.len() == 1 || name.words.iter().all(|it| it.contains(char::is_uppercase)))
+        && !name
+            .legal_form
+            .iter()
+            .all(|it| is_ordinary_word(it) && !it.contains(char::is_uppercase));
     text(alternative, phrases)
-        .filter(|_| !is_doubled || as_name(alternative).is_none())
+        .filter(|_| !(is_doubled || is_company) || as_name(alternative).is_none())
         .into_iter()
         .chain(as_name(alternative).into_iter().flat_map(patterns_of_name))
         .collect()

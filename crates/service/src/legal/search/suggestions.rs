@@ -34,7 +34,7 @@ type Suggestion = (usize, String, Option<Uuid>);
 
 /// Recorded names that are similar, the parent companies, and the names that single programs have on record, which a search of
 /// all programs does not use.
-fn recorded(registry: &Registry, program: Option<&str>, typed: &str) -> Vec<Suggestion> {
+pub(super) fn recorded(registry: &Registry, program: Option<&str>, typed: &str) -> Vec<Suggestion> {
     let name = OrganizationName::parse(typed);
     let mut found = Vec::new();
     for (own, directory) in &registry.programs {

@@ -68,7 +68,12 @@ impl RegistrationService {
     ) -> Result<BTreeMap<Uuid, String>, ServiceError> {
         let mut titles = BTreeMap::new();
         for &submission in submissions {
-            let Some(about) = self.readable(caller, submission).await? else { continue };
+            match self.kernel.attestations_for(caller, submission).await {
+                Ok(record) if !record.erased && !record.ordered => {}
+                Ok(_) | Err(ServiceError::Forbidden(_) | ServiceError::NotFound { .. }) => continue,
+                Err(error) => return Err(error),
+            }
+            let about = self.kernel.statements_about(submission).await?;
             let title = about.newest().into_iter().find_map(|(_, _, said)| Payload::title(said));
             titles.extend(title.map(|title| (submission, title.to_owned())));
         }
@@ -81,8 +86,7 @@ impl RegistrationService {
         caller: &KeyRecord,
         submission: Uuid,
     ) -> Result<Vec<(u64, Hash, Payload)>, ServiceError> {
-        let (record, _) =
-            self.kernel.submission_for(caller, Action::ReadContent, submission).await?;
+        let record = self.kernel.attestations_for(caller, submission).await?;
         if !self.kernel.is_theirs(caller, &record).await? {
             return Err(no_submission(submission));
         }

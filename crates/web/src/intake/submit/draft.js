@@ -122,7 +122,8 @@ async function restore() {
   const oldest = Date.now() - 1000 * Number(form.dataset.keptSeconds);
   const isUsable = (/** @type {Draft} */ found) => found.changed >= oldest && found.replies !== undefined;
   for (const found of drafts) if (!isUsable(found)) await remove(found.id);
-  for (const found of drafts.filter(isUsable).sort((one, other) => other.changed - one.changed)) {
+  const rank = (/** @type {Draft} */ found) => (location.search.includes(found.id) ? Infinity : found.changed);
+  for (const found of drafts.filter(isUsable).sort((one, other) => rank(other) - rank(one))) {
     if (found.thumbprint === thumbprint && (await belongsHere(found)) && (await claim(found.id))) return found;
   }
 }

@@ -65,6 +65,8 @@ pub(super) struct CasePage<'a> {
     counters: Vec<Counter>,
     /// Whether the case erased something.
     has_erased: bool,
+    /// The submissions that it erased or keeps in quarantine.
+    removed: Vec<uuid::Uuid>,
     may_attach: bool,
     may_withdraw: bool,
     may_file: bool,
@@ -120,7 +122,8 @@ pub(crate) async fn follow(
 ) -> Result<Response, Problem> {
     let case = app.service.case_by_link(&secret).await?;
     let nothing = Typed::default();
-    let page = page(&f, &secret, case, &nothing, None);
+    let removed = app.service.removed_by_link(&secret).await?;
+    let page = CasePage { removed, ..page(&f, &secret, case, &nothing, None) };
     Ok(f.show_as(StatusCode::OK, Kept::No, &page))
 }
 
@@ -212,6 +215,7 @@ pub(super) fn page<'a>(
         said: case.answers.iter().rev().map(told).collect(),
         counters: counters.collect(),
         has_erased: public.erased > 0,
+        removed: Vec::new(),
         may_attach: case.may_attach,
         may_withdraw,
         may_file,

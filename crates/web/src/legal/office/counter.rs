@@ -25,8 +25,12 @@ use super::{matter_id, official, read};
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
-    legal::notice::question::{Asked, Faults},
+    legal::{
+        accused::Accusation,
+        notice::question::{Asked, Faults},
+    },
     registration::sign,
+    titles::SubmissionNames,
     typed::Typed,
     words::Time,
 };
@@ -40,14 +44,34 @@ struct ObjectPage<'a> {
     reasons: Vec<(&'static str, Time, &'a str)>,
     form: &'a CounterForm,
     fields: Vec<Asked>,
+    title: String,
+    accusation: Accusation,
     trouble: Option<Problem>,
 }
 
 impl<'a> ObjectPage<'a> {
-    fn new(f: &'a Frame, id: Uuid, case: &'a OwnCase, form: &'a CounterForm) -> Self {
+    async fn new(
+        app: &AppState,
+        f: &'a Frame,
+        key: &KeyRecord,
+        id: Uuid,
+        case: &'a OwnCase,
+        form: &'a CounterForm,
+    ) -> Result<Self, Problem> {
+        let title = SubmissionNames::load(app, f, &[id]).await?.of(id);
+        let accusation = Accusation::of(app, f, key, id, case).await?;
         let reasons = case.reasons.iter();
         let reasons = reasons.map(|it| (it.to.as_str(), f.time(it.at), it.statement.as_str()));
-        Self { f, id, reasons: reasons.collect(), form, fields: Vec::new(), trouble: None }
+        Ok(Self {
+            f,
+            id,
+            reasons: reasons.collect(),
+            form,
+            fields: Vec::new(),
+            title,
+            accusation,
+            trouble: None,
+        })
     }
 
     fn faulty(&self) -> impl Iterator<Item = &Asked> {
@@ -90,7 +114,10 @@ pub(crate) async fn form(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let (case, form) = case_of(&app, &member.caller.key, (id, case)).await?;
     let fields = asked(&app, &f, &form, (&Typed::default(), &Faults::new()))?;
-    Ok(f.show(&ObjectPage { fields, ..ObjectPage::new(&f, id, &case, &form) }))
+    Ok(f.show(&ObjectPage {
+        fields,
+        ..ObjectPage::new(&app, &f, &member.caller.key, id, &case, &form).await?
+    }))
 }
 
 /// `POST /submissions/{id}/cases/{case}`: the counter-notice that comes of the answers, to be signed.
@@ -121,7 +148,8 @@ pub(crate) async fn draft(
         }
     }
     let fields = asked(&app, &f, &form, (&typed, &faults))?;
-    let page = ObjectPage { fields, trouble, ..ObjectPage::new(&f, id, &case, &form) };
+    let page =
+        ObjectPage { fields, trouble, ..ObjectPage::new(&app, &f, key, id, &case, &form).await? };
     Ok(f.show_as(StatusCode::UNPROCESSABLE_ENTITY, Kept::No, &page))
 }
 

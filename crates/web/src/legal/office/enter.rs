@@ -34,7 +34,7 @@ use crate::{
     typed::{Typed, mend},
 };
 
-fn require_officer(app: &AppState, key: &KeyRecord) -> Result<(), Problem> {
+pub(super) fn require_officer(app: &AppState, key: &KeyRecord) -> Result<(), Problem> {
     Ok(app.service.authorize(Some(key), Action::HandleCases, Thing::Program(&key.program))?)
 }
 
@@ -181,6 +181,8 @@ fn written(told: &CaseTold) -> Option<Notice> {
     let mut notice: Notice = serde_json::from_slice(told.notice.as_deref()?).ok()?;
     for (_, bytes) in &told.answers {
         let answer = serde_json::from_slice::<Answer>(bytes);
+        let answer =
+            answer.ok().filter(|it| it.says != attestry_proof::payload::case::AnswerSays::FileSent);
         notice.fields.extend(answer.map(|answer| answer.fields).unwrap_or_default());
     }
     Some(notice)

@@ -4,7 +4,7 @@ use attestry_api::problem::Problem;
 use attestry_http::{App, AppState, auth::Caller, purpose::session_method, session::acts};
 use attestry_proof::{pack::Reader, payload::access::AccessPurpose};
 use attestry_service::{
-    audit::export::{PackRequest, PackScope},
+    audit::export::{PackRequest, PackScope, PackageRequest},
     kernel::access::Stated,
 };
 use axum::{
@@ -50,7 +50,10 @@ pub(super) async fn send(
     scope: PackScope,
     typed: &Typed,
 ) -> Result<Response, Problem> {
-    let reader = Reader::parse(typed.get("redact_for"));
+    let is_for_claimant = typed.is("redact_for", attestry_api::legal::matters::CLAIMANT)
+        && matches!(scope, PackScope::Case(_));
+    let reader =
+        Reader::parse(typed.get("redact_for")).or(is_for_claimant.then_some(Reader::Public));
     let reader = reader.ok_or_else(|| mend("redact_for", "pack-for-missing"))?;
     let request = PackRequest { reader, natives: typed.is("natives", "true"), at: None };
     let is_in_case = matches!(scope, PackScope::Case(_)) || typed.filled("case").is_some();
@@ -61,8 +64,14 @@ pub(super) async fn send(
     };
     let format = typed.filled("format_version").map(str::parse).transpose();
     let format = format.map_err(|reason: String| Problem::malformed(reason))?;
-    let pack = app.service.combined_pack_in(format, &caller.key, scope, request, &stated);
-    let pack = Box::pin(pack).await?;
+    let pack = match scope {
+        PackScope::Case(case) if is_for_claimant || reader == Reader::Legal => {
+            let request =
+                PackageRequest { is_for_claimant, natives: request.natives, at: None, format };
+            app.service.response_package(&caller.key, case, request, &stated).await?
+        }
+        scope => app.service.combined_pack_in(format, &caller.key, scope, request, &stated).await?,
+    };
     let name = HeaderValue::try_from(format!("attachment; filename=\"{}\"", pack.file_name()))
         .map_err(|_| Problem::malformed("no file name can be derived for the pack"))?;
     let headers = [

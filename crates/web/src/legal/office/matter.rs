@@ -15,11 +15,18 @@ use uuid::Uuid;
 use super::step::Offer;
 use crate::{frame::Frame, intake::submission::status, titles::SubmissionNames};
 
-/// Submissions whose status is shown.
-const LOOKED_UP_MAX: usize = 200;
+/// Submissions on one page.
+const PAGE: usize = 50;
 
 pub(super) struct Matter {
     pub submissions: Vec<Affected>,
+    /// How many it has in all, and where the next page begins.
+    pub count: usize,
+    pub rest: Option<usize>,
+    /// Whether its remedy is a lasting quarantine.
+    pub stays_quarantined: bool,
+    /// The organizations of its work, each with whether it is excluded.
+    pub organizations: Vec<(String, bool)>,
     /// What the notice names by ID, with titles, until the content is identified.
     pub named: Vec<(Uuid, String)>,
     /// Active holds, each with its matter.
@@ -39,8 +46,8 @@ pub(super) struct Matter {
 pub(super) struct Affected {
     pub id: Uuid,
     pub name: String,
-    /// What of it is meant.
-    pub lines: Vec<String>,
+    /// How many files are meant, unless all of it is.
+    pub files: Option<usize>,
     pub state: Option<&'static str>,
     /// Whether it is under a hold that its status does not show.
     pub is_also_held: bool,
@@ -52,8 +59,12 @@ impl Matter {
         f: &Frame,
         key: &KeyRecord,
         (told, actions): (&CaseTold, &[CaseAction]),
+        skip: usize,
     ) -> Result<Self, Problem> {
-        let ids = told.concerned.iter().take(LOOKED_UP_MAX).map(|it| it.submission);
+        let count = told.concerned.len();
+        let skip = if skip < count { skip } else { 0 };
+        let page = &told.concerned[skip..count.min(skip + PAGE)];
+        let ids = page.iter().map(|it| it.submission);
         let ids: Vec<Uuid> = ids.collect();
         let named = app.service.named_in_notice(key, told.record.id).await?;
         let names = SubmissionNames::load(app, f, &[&ids[..], &named].concat()).await?;
@@ -77,12 +88,12 @@ impl Matter {
         for record in &records {
             statuses.insert(record.id, status(app, record).await?);
         }
-        let submissions = told.concerned.iter().map(|it| {
+        let submissions = page.iter().map(|it| {
             let state = statuses.get(&it.submission).copied();
             Affected {
                 id: it.submission,
                 name: names.of(it.submission),
-                lines: it.lines(),
+                files: it.files.as_ref().map(Vec::len),
                 state,
                 is_also_held: held.contains(&it.submission) && state.is_some_and(|it| it != "held"),
             }
@@ -94,12 +105,32 @@ impl Matter {
         let state = told.record.state;
         let needs_search =
             ids.is_empty() && matches!(state, CaseState::Acknowledged | CaseState::Reopened);
+        let mut may_release = false;
+        for action in actions {
+            may_release |=
+                !super::effects::holds_to_release(app, key, told, action).await?.is_empty();
+        }
+        let offer = |action: &CaseAction| {
+            let reason = action
+                .step
+                .reasons
+                .first()
+                .filter(|_| may_release && action.step.to == CaseState::Remediating);
+            Offer {
+                release_reason: reason.map(|(code, _)| code.clone()),
+                ..Offer::of(app, f, told, action)
+            }
+        };
         let offers = |is_next: bool| {
             let is_usual = |it: &CaseAction| !needs_search && usual(state).contains(&it.step.to);
-            actions.iter().filter(|it| is_usual(it) == is_next).map(|it| Offer::of(f, it)).collect()
+            actions.iter().filter(|it| is_usual(it) == is_next).map(offer).collect()
         };
         Ok(Self {
             submissions: submissions.collect(),
+            count,
+            rest: Some(skip + PAGE).filter(|rest| *rest < count),
+            stays_quarantined: !app.service.lasting_quarantine(&told.record).await?.is_empty(),
+            organizations: app.service.organizations_in_case(key, told).await?,
             named: named.iter().map(|id| (*id, names.of(*id))).collect(),
             holds: holds.collect(),
             is_held: !held.is_empty(),

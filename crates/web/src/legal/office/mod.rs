@@ -3,12 +3,16 @@
 
 pub(crate) mod bans;
 pub(crate) mod certificate;
+mod choice;
 pub(crate) mod copies;
 pub(crate) mod counter;
+mod effects;
 pub(crate) mod enter;
 mod example;
 pub(crate) mod export;
+pub(crate) mod exposure;
 pub(crate) mod holds;
+pub(crate) mod letter;
 pub(crate) mod longer;
 mod matter;
 pub(crate) mod organizations;
@@ -19,7 +23,10 @@ pub(crate) mod step;
 use std::{any::Any, collections::BTreeMap, fmt::Display, str::FromStr};
 
 use askama::Template;
-use attestry_api::problem::Problem;
+use attestry_api::{
+    legal::matters::{DocumentInfo, DocumentRole},
+    problem::Problem,
+};
 use attestry_http::{App, AppState, routes::legal::attached::to_be_saved};
 use attestry_proof::{
     hash::Hash,
@@ -114,6 +121,34 @@ where
     })
 }
 
+/// The purpose of an access from the pages of a case.
+fn for_case(f: &Frame) -> attestry_service::kernel::access::Stated {
+    let session = attestry_http::purpose::session_method(
+        f.member().and_then(|it| it.caller.session.as_ref()),
+    );
+    attestry_service::kernel::access::Stated {
+        purpose: Some(attestry_proof::payload::access::AccessPurpose::Case),
+        note: None,
+        session,
+    }
+}
+
+/// A case's attachments; `None` for an officer whose own work it is about.
+async fn documents_of(
+    app: &AppState,
+    key: &KeyRecord,
+    case: Uuid,
+) -> Result<Option<Vec<DocumentInfo>>, Problem> {
+    match app.service.case_documents(key, case).await {
+        Err(ServiceError::NotFound { .. }) => Ok(None),
+        documents => Ok(Some(documents?)),
+    }
+}
+
+fn has_letter(documents: &[DocumentInfo]) -> bool {
+    documents.iter().any(|it| it.role == Some(DocumentRole::Letter))
+}
+
 /// The id of a case or hold in an address.
 fn matter_id(text: &str) -> Result<Uuid, Problem> {
     text.parse().map_err(|_| Problem::not_found("there is no such case or hold"))
@@ -130,10 +165,12 @@ struct BoardPage<'a> {
     older: Option<u64>,
     /// How many open cases come before the next ones.
     rest: Option<usize>,
+    letter: letter::LetterForm,
 }
 
 struct Row {
     id: String,
+    claimant: Option<String>,
     /// The first submission that it concerns, and whether there are others.
     about: Option<(String, bool)>,
     ground: String,
@@ -200,7 +237,7 @@ impl Titles {
 }
 
 /// Which cases are shown: `open` ones, or `all`.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 pub(crate) struct Which {
     show: Option<String>,
     before: Option<u64>,
@@ -215,7 +252,16 @@ pub(crate) async fn board(
     Query(which): Query<Which>,
 ) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let key = &member.caller.key;
+    show_board(&app, &f, &member.caller.key, which, None).await
+}
+
+async fn show_board(
+    app: &AppState,
+    f: &Frame,
+    key: &KeyRecord,
+    which: Which,
+    refused: Option<Refused>,
+) -> Result<Response, Problem> {
     let open = match which.show.as_deref() {
         Some("all") => None,
         Some(_) => Some(app.service.open_cases(key, which.from).await?),
@@ -235,7 +281,9 @@ pub(crate) async fn board(
         _ => None,
     };
     let (mut concerned, mut paused) = (Vec::with_capacity(board.len()), Vec::new());
+    let mut claimants = BTreeMap::new();
     for case in &mut board {
+        claimants.insert(case.record.id, app.service.claimant_of(key, &case.record).await?);
         let names = app.service.paused_deadlines(&case.record).await?;
         case.clocks.retain(|clock| !names.contains(&clock.name));
         paused.extend((!names.is_empty()).then_some(case.record.id));
@@ -247,12 +295,13 @@ pub(crate) async fn board(
         concerned.push(first.first().map(|it| (it.submission, first.len() > 1)));
     }
     let ids: Vec<Uuid> = concerned.iter().flatten().map(|(id, _)| *id).collect();
-    let names = SubmissionNames::load(&app, &f, &ids).await?;
-    let titles = Titles::of(&app)?;
+    let names = SubmissionNames::load(app, f, &ids).await?;
+    let titles = Titles::of(app)?;
     let rows = board.into_iter().zip(concerned).map(|(case, about)| Row {
         about: about.map(|(id, has_more)| (names.of(id), has_more)),
         is_paused: paused.contains(&case.record.id),
-        ..row(&f, &key.program, case, &titles)
+        claimant: claimants.remove(&case.record.id).flatten(),
+        ..row(f, &key.program, case, &titles)
     });
     let rows = rows.collect();
     let deadlines = app.service.next_deadlines(key).await?;
@@ -264,7 +313,9 @@ pub(crate) async fn board(
         ("count-due-soon", this_week - overdue),
         ("count-overdue", overdue),
     ];
-    Ok(f.show(&BoardPage { f: &f, counts, has_all, rows, older, rest }))
+    let status = refused.as_ref().map_or(StatusCode::OK, |it| it.problem.status());
+    let letter = letter::LetterForm::new(app, refused)?;
+    Ok(f.show_as(status, Kept::No, &BoardPage { f, counts, has_all, rows, older, rest, letter }))
 }
 
 /// Whether an officer of the program `own` can open the cases of `program` that their board lists.
@@ -278,6 +329,7 @@ fn row(f: &Frame, program: &str, case: CaseOnBoard, titles: &Titles) -> Row {
     Row {
         id: record.id.to_string(),
         about: None,
+        claimant: None,
         is_paused: false,
         ground: titles.ground(&record.ground),
         state: record.state.as_str(),
@@ -325,13 +377,13 @@ struct CasePage<'a> {
     other_versions: Vec<(Uuid, attestry_proof::hash::Hash)>,
     /// Names or keys of contractors, each with the message that says what the case does to their name and address.
     contractors: Vec<(String, &'static str)>,
-    /// The submissions of the three lists beside the affected ones.
+    /// The submissions of the two lists beside the affected ones.
     names: SubmissionNames,
     copies: Copies,
     alike: Vec<String>,
-    duplicates: Vec<attestry_service::clearance::duplicates::CaseDuplicate>,
-    /// The reader's program.
-    program: &'a str,
+    claimant: Option<String>,
+    documents: Option<Vec<DocumentInfo>>,
+    exposure: Option<exposure::Exposure>,
     approvals: usize,
     has_agreed: bool,
     /// Whether the case erased something.
@@ -368,13 +420,6 @@ struct Said {
     /// What is written without a form.
     text: String,
     files: Vec<String>,
-}
-
-impl Said {
-    /// Whether the files themselves are here, and not their fingerprints alone.
-    fn has_files(&self) -> bool {
-        self.what == "office-attached"
-    }
 }
 
 /// `GET /cases/{id}/files/{sha256}`: a file that whoever objects attached, to be saved.
@@ -440,6 +485,8 @@ async fn show_matter(
     let status =
         trouble.as_ref().or(search.trouble.as_ref()).map_or(StatusCode::OK, Problem::status);
     let holders = app.service.holders(key, contractors.iter().map(|it| it.key).collect()).await?;
+    let documents = documents_of(app, key, id).await?;
+    let shows_exposure = documents.is_some() && (1..=exposure::UNASKED_MAX).contains(&ids.len());
     let mut page = CasePage {
         names: SubmissionNames::default(),
         f,
@@ -452,7 +499,12 @@ async fn show_matter(
         has_erased: told.erasures.1 > 0,
         came: Came::of(app, key, &told).await?,
         said: said(f, &told, officers, &titles),
-        missing: enter::missing(app, &told, &titles)?,
+        // A letter answers the form in its own words.
+        missing: if documents.as_deref().is_some_and(has_letter) {
+            Vec::new()
+        } else {
+            enter::missing(app, &told, &titles)?
+        },
         copies: Copies::of(app, f, key, &told).await?,
         typed: refused.map_or_else(Typed::default, |refused| refused.typed),
         trouble,
@@ -468,12 +520,24 @@ async fn show_matter(
             })
             .collect(),
         alike: told.alike.iter().map(|alike| alike.case.to_string()).collect(),
-        duplicates: app.service.duplicates_in_case(key, id).await?,
-        program: &key.program,
+        claimant: app.service.claimant_of(key, &told.record).await?,
+        documents,
+        exposure: if shows_exposure {
+            Some(Box::pin(exposure::Exposure::of(app, f, key, id)).await?)
+        } else {
+            None
+        },
         approvals: others.len(),
         has_agreed: !mine.is_empty(),
         approvable: if mine.is_empty() { step::approvable(app, key, &told).await? } else { None },
-        matter: Matter::of(app, f, key, (&told, &actions)).await?,
+        matter: Matter::of(
+            app,
+            f,
+            key,
+            (&told, &actions),
+            search.typed.get("skip").parse().unwrap_or(0),
+        )
+        .await?,
         search,
         paused: app.service.paused_deadlines(&told.record).await?,
         clocks: told
@@ -485,7 +549,7 @@ async fn show_matter(
     };
     let mut listed = page.without_address.clone();
     listed.extend(page.other_versions.iter().map(|(id, _)| *id));
-    listed.extend(page.duplicates.iter().map(|it| it.submission));
+
     page.names = SubmissionNames::load(app, f, &listed).await?;
     Ok(f.show_as(status, Kept::No, &page))
 }
@@ -520,7 +584,7 @@ fn said(f: &Frame, told: &CaseTold, officers: Vec<StepTold>, titles: &Titles) ->
             AnswerSays::Answer => "office-answer",
             AnswerSays::ObjectionWithdrawn => "office-withdrawn",
             AnswerSays::ActionFiled => "office-filed",
-            AnswerSays::FileSent => "office-attached",
+            AnswerSays::FileSent => continue,
         };
         all.push((record.at, Said { what, at, fields, text, files }));
     }

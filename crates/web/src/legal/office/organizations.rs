@@ -181,3 +181,21 @@ async fn show(
     };
     Ok(f.show_as(status, Kept::No, &page))
 }
+
+/// `POST /cases/{id}/exclusion`.
+pub(crate) async fn exclude_in_case(
+    State(app): App,
+    f: Frame,
+    axum::extract::Path(id): axum::extract::Path<String>,
+    Act { key, typed }: Act,
+) -> Result<axum::response::Redirect, Problem> {
+    let case = super::matter_id(&id)?;
+    app.service.case_documents(&key, case).await?;
+    let change = OrganizationChange {
+        name: typed.get("name").to_owned(),
+        excluded: Some(true),
+        ..OrganizationChange::default()
+    };
+    app.service.change_organizations(&key, vec![change], &super::for_case(&f)).await?;
+    Ok(axum::response::Redirect::to(&format!("/cases/{case}")))
+}

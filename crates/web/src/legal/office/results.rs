@@ -1,6 +1,6 @@
 //! The search forms, results and selection that the search page and the page of a case share.
 
-use attestry_api::problem::Problem;
+use attestry_api::{legal::matters::Lead, problem::Problem};
 use attestry_http::AppState;
 use attestry_lifecycle::Status;
 use attestry_proof::payload::case::CaseState;
@@ -9,7 +9,7 @@ use attestry_service::{
     identity::enroll::OPERATIONS,
     kernel::authorize::Action,
     legal::{
-        cases::CaseAction,
+        cases::{CaseAction, Leads},
         inventory::ItemKind,
         search::{ContentSearched, Found, FoundItem, FoundItems, ReaderFailure, Snippet},
     },
@@ -35,6 +35,8 @@ pub(super) struct SearchPanel {
     pub is_for_any: bool,
     pub states: Vec<Status>,
     pub found: Option<Results>,
+    /// The searches behind the results, if the case's documents led to them.
+    pub leads: Option<Leads>,
     /// What was selected earlier, then the results.
     pub rows: Vec<Row>,
     /// Steps of the case that can add the selection to it, each with its button's label.
@@ -103,6 +105,7 @@ impl SearchPanel {
             is_for_any: f.member().is_some_and(|it| it.caller.key.program == OPERATIONS),
             states: Status::all().collect(),
             found: None,
+            leads: None,
             rows: Vec::new(),
             steps: Vec::new(),
             ticked,
@@ -135,6 +138,21 @@ impl SearchPanel {
             names,
             next: searched.next.map(|place| place.to_string()),
         });
+    }
+
+    pub fn take_leads(&mut self, mut leads: Leads) {
+        if let Some(results) = leads.results.take() {
+            self.take(results);
+        }
+        self.leads = Some(leads);
+    }
+
+    pub fn leads_to(&self, id: &Uuid) -> Vec<&Lead> {
+        self.leads
+            .iter()
+            .flat_map(|it| &it.leads)
+            .filter(|lead| lead.submissions.contains(id))
+            .collect()
     }
 
     /// Adds the rows of earlier selections, and looks up the names.

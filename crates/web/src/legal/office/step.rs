@@ -1,10 +1,11 @@
 //! A step in a case, and a second officer's agreement: what the rules ask for, and then the statement to
 //! sign. The service says what is missing before anybody signs.
 
-use std::collections::BTreeSet;
-
 use askama::Template;
-use attestry_api::problem::{Cause, Problem};
+use attestry_api::{
+    legal::matters::DocumentInfo,
+    problem::{Cause, Problem},
+};
 use attestry_http::{App, AppState, session::acts};
 use attestry_policy::takedown::Need;
 use attestry_proof::payload::{
@@ -17,7 +18,7 @@ use attestry_service::legal::{
     cases::{CaseAction, CaseTold, NextStep, Obstacle},
     inventory::Within,
 };
-use attestry_store::{ledger::KeyRecord, legal::ConcernedSubmission};
+use attestry_store::ledger::KeyRecord;
 use axum::{
     Form,
     extract::{Path, Query, State},
@@ -27,12 +28,17 @@ use axum::{
 use chrono::DateTime;
 use uuid::Uuid;
 
-use super::{Refused, Titles, drafted, matter_id, official, read, search::whose, show_case};
+use super::{
+    Refused, Titles,
+    choice::{Choice, ChoiceForm},
+    documents_of, drafted, effects, has_letter, matter_id, official, read,
+    search::whose,
+    show_case,
+};
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
     registration::sign,
-    titles::SubmissionNames,
     typed::{Typed, mend},
     words::Time,
 };
@@ -63,10 +69,14 @@ pub(super) struct Offer {
     pub is_held: bool,
     /// When its waiting period ends.
     pub earliest: Option<Time>,
+    /// The waiting period that it starts.
+    pub wait: Option<String>,
+    /// Its reason, if it can be signed together with the release of the case's holds.
+    pub release_reason: Option<String>,
 }
 
 impl Offer {
-    pub fn of(f: &Frame, action: &CaseAction) -> Self {
+    pub fn of(app: &AppState, f: &Frame, case: &CaseTold, action: &CaseAction) -> Self {
         let routine: Vec<String> = action.routine.iter().map(|step| name_of(f, step)).collect();
         let unmet = action.unmet.iter().map(|need| f.word("unmet", need.as_str()));
         let obstacles = action.obstacles.iter().map(|obstacle| match obstacle {
@@ -76,6 +86,8 @@ impl Offer {
         Self {
             to: action.step.to.as_str(),
             routine: routine.join(", "),
+            wait: effects::waiting_period(app, f, case, action.step.to, None),
+            release_reason: None,
             unmet: unmet.chain(obstacles).collect(),
             is_held: action.unmet.contains(&Need::NoHold),
             earliest: action.earliest.map(|at| f.time(at.timestamp())),
@@ -103,7 +115,13 @@ struct StepPage<'a> {
     must_write: bool,
     text: &'a str,
     /// What the case concerns, where the step says so.
-    concerned: Option<String>,
+    concerned: Option<ChoiceForm>,
+    choice: &'a Choice,
+    quarantines: bool,
+    /// Whether a legal hold is selected, if one is offered.
+    hold: Option<bool>,
+    /// The attachments, each with whether it is selected as evidence.
+    documents: Vec<(DocumentInfo, bool)>,
     /// Whether digests of evidence are needed; they can always be named.
     must_prove: bool,
     evidence: &'a str,
@@ -148,27 +166,30 @@ impl Asked {
         self.records_arrival && self.action.step.to == CaseState::Countered
     }
 
-    fn page<'a>(
+    async fn page<'a>(
         &'a self,
         app: &AppState,
         f: &'a Frame,
+        key: &KeyRecord,
         typed: &'a Typed,
+        choice: &'a Choice,
     ) -> Result<StepPage<'a>, Problem> {
         let titles = Titles::of(app)?;
         let today = DateTime::from_timestamp(app.service.now(), 0).unwrap_or_default().date_naive();
         let arrived = typed.filled("arrived").map_or_else(|| today.to_string(), str::to_owned);
         let record = &self.told.record;
-        let known = self.told.concerned.iter().flat_map(ConcernedSubmission::lines);
         let proofs = [Need::Evidence, Need::Acknowledgement, Need::CounterNotice];
         let writes = WRITTEN.iter().find(|(need, _)| self.needs(*need));
-        // A search adds lines; the form itself has all of them.
-        let mut lines: Vec<String> =
-            typed.all("concerned").flat_map(str::lines).map(str::to_owned).collect();
-        if !typed.is("whole", "yes") {
-            lines.splice(0..0, known);
-            let mut seen = BTreeSet::new();
-            lines.retain(|line| seen.insert(line.clone()));
-        }
+        let documents = documents_of(app, key, record.id).await?.unwrap_or_default();
+        // A hold would pause the deletions that notifying the recipients asks for.
+        let offers_hold = names_concerned(&self.action)
+            && self.action.step.to != CaseState::Propagating
+            && !effects::unpreserved(app, key, record.id, choice.submissions()).await?.is_empty();
+        // A letter about a claim that can be contested usually starts a duty to preserve.
+        let is_dispute = has_letter(&documents)
+            && app.service.waiting_period(&self.told, CaseState::Upheld, None).is_some();
+        let wants_hold =
+            if typed.is("whole", "yes") { typed.is("hold", "yes") } else { is_dispute };
         Ok(StepPage {
             f,
             id: record.id,
@@ -180,7 +201,19 @@ impl Asked {
             writes: writes.map_or("step-note", |(_, message)| message),
             must_write: writes.is_some(),
             text: typed.get("text"),
-            concerned: names_concerned(&self.action).then(|| lines.join("\n")),
+            concerned: if names_concerned(&self.action) {
+                Some(choice.form(app, f, key).await?)
+            } else {
+                None
+            },
+            choice,
+            quarantines: effects::quarantines(app, &self.told, &self.action, &choice.submissions())
+                .await?,
+            hold: offers_hold.then_some(wants_hold),
+            documents: documents
+                .into_iter()
+                .map(|it| (it.clone(), typed.all("document").any(|chosen| chosen == it.sha256)))
+                .collect(),
             must_prove: proofs.into_iter().any(|need| self.needs(need)),
             evidence: typed.get("evidence"),
             arrived: self.asks_for_arrival().then_some(arrived),
@@ -189,7 +222,7 @@ impl Asked {
                 .filter(|(need, _)| self.needs(*need))
                 .map(|(_, message)| *message)
                 .collect(),
-            offer: Offer::of(f, &self.action),
+            offer: Offer::of(app, f, &self.told, &self.action),
             trouble: None,
         })
     }
@@ -200,9 +233,13 @@ impl Asked {
         app: &AppState,
         key: &KeyRecord,
         typed: &Typed,
+        concerned: Option<Concerned>,
+        follows_release: bool,
     ) -> Result<Vec<Payload>, Problem> {
         let record = &self.told.record;
-        let evidence = typed.digests("evidence");
+        let evidence = std::collections::BTreeSet::from_iter(
+            typed.digests("evidence").into_iter().chain(typed.all("document").map(str::to_owned)),
+        );
         let mut last = CaseStep {
             case: SubmissionId(record.id),
             after: read("where the case is", typed.get("after"))?,
@@ -210,10 +247,7 @@ impl Asked {
             to: self.action.step.to,
             ground: read("ground", &record.ground)?,
             reason: read("reason", typed.get("reason"))?,
-            concerned: match names_concerned(&self.action) {
-                true => self.list(app, key, typed).await?,
-                false => None,
-            },
+            concerned,
             evidence: evidence.iter().map(|hex| read("evidence", hex)).collect::<Result<_, _>>()?,
             statement: typed.filled("text").map(|text| read("text", text)).transpose()?,
         };
@@ -229,7 +263,7 @@ impl Asked {
             });
             (last.after, last.from, last.concerned) = (sign::PREVIOUS, step.to, None);
         }
-        if !payloads.is_empty() {
+        if !payloads.is_empty() || follows_release {
             self.require_complete(&last)?;
         }
         let mut last = drafted(app, key, last)?;
@@ -238,7 +272,7 @@ impl Asked {
             app.service.check_arrival(&self.told, day)?;
             last = last.with_arrival(day).map_err(Problem::invalid_payload)?;
         }
-        if payloads.is_empty() {
+        if payloads.is_empty() && !follows_release {
             app.service.detailed().would_take(key, &last).await?;
         }
         payloads.push(last);
@@ -263,28 +297,73 @@ impl Asked {
         Ok(())
     }
 
-    /// Keeps the list of what the case concerns from now on; `None` if that is as it was.
-    async fn list(
+    /// The content of the step: the form's selection if the step can change the list, or else the case's.
+    fn choice(&self, typed: &Typed) -> Choice {
+        let nothing = Typed::default();
+        Choice::read(&self.told, if names_concerned(&self.action) { typed } else { &nothing })
+    }
+
+    /// The page on which the step is signed, with its effects; `None` if the selection needs the officer's attention first.
+    async fn confirmation(
         &self,
         app: &AppState,
+        f: &Frame,
         key: &KeyRecord,
         typed: &Typed,
-    ) -> Result<Option<Concerned>, Problem> {
-        let plain = |line: &str| {
-            let words = line.split([' ', '\t', ':']).filter(|word| !word.is_empty());
-            words.collect::<Vec<_>>().join(" ").to_lowercase()
-        };
-        let lines = typed.get("concerned").lines().map(plain);
-        let lines: BTreeSet<String> = lines.filter(|line| !line.is_empty()).collect();
-        // Not by its digest: the list that the case has names files that are erased since.
-        let known = self.told.concerned.iter().flat_map(ConcernedSubmission::lines);
-        let known: BTreeSet<String> = known.map(|line| line.to_lowercase()).collect();
-        if lines.is_empty() || lines == known {
+        choice: &mut Choice,
+    ) -> Result<Option<Response>, Problem> {
+        let (case, to) = (&self.told, self.action.step.to);
+        let list = choice.store(app, key, case).await?;
+        if choice.question().is_some() {
             return Ok(None);
         }
-        let bytes = lines.iter().flat_map(|line| [line.as_str(), "\n"]).collect::<String>();
-        let bytes = bytes.into_bytes();
-        Ok(Some(app.service.keep_list(key, self.told.record.id, bytes).await?))
+        let mut sentences = vec![f.word("step-does", to)];
+        sentences.extend(choice.describe(app, f, key).await?);
+        let is_release =
+            typed.is("release", "yes") && typed.is("after", &case.record.step_leaf.to_hex());
+        let (mut payloads, title, effect) = if is_release {
+            (
+                effects::releases(app, key, case, &self.action).await?,
+                "effect-release-title",
+                "effect-releases",
+            )
+        } else {
+            let holds = if typed.is("hold", "yes") {
+                effects::holds(app, key, case, choice.submissions()).await?
+            } else {
+                Vec::new()
+            };
+            (holds, "hold-preserves", "effect-hold-hint")
+        };
+        sentences.extend(
+            effects::quarantines(app, case, &self.action, &choice.submissions())
+                .await?
+                .then(|| f.say("effect-quarantine")),
+        );
+        sentences.extend(payloads.first().map(|_| f.say(effect)));
+        sentences.extend(effects::waiting_period(
+            app,
+            f,
+            case,
+            to,
+            typed.get("arrived").parse().ok(),
+        ));
+        let names = Vec::from_iter(
+            payloads.iter().map(|_| f.say(title)).chain(self.steps().map(|step| name_of(f, step))),
+        );
+        let follows_release = is_release && !payloads.is_empty();
+        payloads.extend(self.statements(app, key, typed, list, follows_release).await?);
+        let place = format!("/cases/{}", case.record.id);
+        sign::ask_in_sequence(
+            app,
+            f,
+            &payloads,
+            &names,
+            (&place, f.path()),
+            Some(sentences.join("\n")),
+        )
+        .await
+        .map(Some)
     }
 }
 
@@ -319,7 +398,8 @@ pub(crate) async fn form(
         pairs.extend(named.iter().map(|id| ("concerned".to_owned(), id.to_string())));
     }
     let typed = Typed::new(pairs);
-    Ok(f.show(&StepPage { trouble, ..asked.page(&app, &f, &typed)? }))
+    let choice = asked.choice(&typed);
+    Ok(f.show(&StepPage { trouble, ..asked.page(&app, &f, key, &typed, &choice).await? }))
 }
 
 /// Every submission of the contractor with this name, address or key, under any of their keys.
@@ -352,25 +432,18 @@ pub(crate) async fn draft(
         }
         asked => asked?,
     };
-    match asked.statements(&app, &key, &typed).await {
-        Ok(payloads) => {
-            let place = format!("/cases/{id}");
-            let names: Vec<String> = asked.steps().map(|step| name_of(&f, step)).collect();
-            let listed = typed.get("concerned").split([' ', '\t', ':', '\n']);
-            let mut ids: BTreeSet<Uuid> = listed.filter_map(|word| word.parse().ok()).collect();
-            if ids.is_empty() {
-                ids.extend(asked.told.concerned.iter().map(|it| it.submission));
-            }
-            let warning = affected(&app, &f, ids).await?;
-            sign::ask_in_sequence(&app, &f, &payloads, &names, (&place, f.path()), warning).await
-        }
-        Err(problem) if problem.status().is_client_error() => {
-            let mut page = asked.page(&app, &f, &typed)?;
-            page.trouble = Some(problem.clone());
-            Ok(f.show_as(problem.status(), Kept::No, &page))
-        }
-        Err(problem) => Err(problem),
-    }
+    let mut choice = asked.choice(&typed);
+    let trouble = match Box::pin(asked.confirmation(&app, &f, &key, &typed, &mut choice)).await {
+        Ok(Some(confirmation)) => return Ok(confirmation),
+        Err(problem) if !problem.status().is_client_error() => return Err(problem),
+        unsettled => unsettled.err(),
+    };
+    let status = trouble.as_ref().map_or(axum::http::StatusCode::OK, Problem::status);
+    Ok(f.show_as(
+        status,
+        Kept::No,
+        &StepPage { trouble, ..asked.page(&app, &f, &key, &typed, &choice).await? },
+    ))
 }
 
 /// The decision of a case, if the reader can agree to it as a second officer.
@@ -390,20 +463,6 @@ pub(super) async fn approvable(
     }
 }
 
-/// Names the affected submissions, which a statement gives only as the hash of their list.
-async fn affected(
-    app: &AppState,
-    f: &Frame,
-    all: BTreeSet<Uuid>,
-) -> Result<Option<String>, Problem> {
-    const NAMED_MAX: usize = 20;
-    let ids: Vec<Uuid> = all.iter().take(NAMED_MAX).copied().collect();
-    let names = SubmissionNames::load(app, f, &ids).await?;
-    let mut list: Vec<String> = ids.into_iter().map(|id| names.of(id)).collect();
-    list.extend((all.len() > NAMED_MAX).then(|| f.say("case-and-others")));
-    Ok((!all.is_empty()).then(|| format!("{}: {}", f.say("office-concerned"), list.join("; "))))
-}
-
 /// `POST /cases/{id}/approval`: a second officer's agreement, to be signed.
 pub(crate) async fn approve(
     State(app): App,
@@ -417,9 +476,10 @@ pub(crate) async fn approve(
     match agreement(&app, key, id, &typed).await {
         Ok(payload) => {
             let place = format!("/cases/{id}");
-            let ids =
-                app.service.case(key, id).await?.concerned.iter().map(|it| it.submission).collect();
-            let warning = affected(&app, &f, ids).await?;
+            let content = Choice::read(&app.service.case(key, id).await?, &Typed::default())
+                .describe(&app, &f, key)
+                .await?;
+            let warning = content.map(|content| format!("{}\n{content}", f.say("effect-approval")));
             sign::ask_with_warning(&app, &f, &[payload], (&place, &place), warning).await
         }
         Err(problem) if problem.status().is_client_error() => {

@@ -133,10 +133,10 @@ withdrawals-json = JSON-Feed
 # Where work went
 
 lineage = Datenherkunft
-lineage-of = Einreichungs-ID oder Name eines Laufs
+lineage-of = Einreichungs-ID, Lauf oder Modell
 lineage-submission = Einreichung
 lineage-no-release = Diese Einreichung ist in keinem Release, das Sie sehen können.
-lineage-no-run = Niemand hat einen Lauf dieses Namens angegeben, den Sie sehen können.
+lineage-no-run = Es gibt keinen Lauf und kein Modell mit diesem Namen, die Sie sehen können.
 lineage-runs = Läufe
 lineage-arrived = Empfangen und geprüft:
 lineage-drawn = Diagramm der Datenherkunft
@@ -208,7 +208,7 @@ deletion-closed = Diese Aufforderung ist nicht offen: Sie wurde bestätigt, ausg
 deletion-preserve = Löschen Sie nicht das ganze Release. Ihre Kopie kann andere Einreichungen enthalten, die Sie aufbewahren müssen.
 deletion-whole = Löschen Sie die ZIP-Datei und jeden daraus entpackten Ordner. Leeren Sie den Papierkorb.
 deletion-extract = Entpacken Sie die ZIP-Datei, falls noch nicht geschehen, und löschen Sie dann die ZIP-Datei.
-deletion-folders = Löschen Sie die oben genannten Ordner sowie die Zeilen mit ihren IDs in tasks.jsonl, files.jsonl, openings.jsonl und SHA256SUMS. Behalten Sie alles andere und leeren Sie den Papierkorb.
+deletion-folders = Löschen Sie die oben genannten Ordner. Behalten Sie alles andere und leeren Sie den Papierkorb.
 deletion-elsewhere = Löschen Sie die genannten Einreichungen aus anderen Kopien, Sicherungen und abgeleiteten Daten.
 deletion-download = Laden Sie das Release erneut herunter.
 deletion-download-hint = Speichern Sie es in einem neuen Ordner. Es enthält nur, was Sie weiter nutzen dürfen.

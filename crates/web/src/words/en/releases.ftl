@@ -133,10 +133,10 @@ withdrawals-json = JSON feed
 # Where work went
 
 lineage = Lineage
-lineage-of = Submission ID or run name
+lineage-of = Submission ID, run or model
 lineage-submission = Submission
 lineage-no-release = This submission is not in any release that you can view.
-lineage-no-run = There is no run with this name that you can view.
+lineage-no-run = There is no run or model with this name that you can view.
 lineage-runs = Runs
 lineage-arrived = Received and verified:
 lineage-drawn = Lineage diagram
@@ -208,7 +208,7 @@ deletion-closed = That request is not open: it has been confirmed, paused or wit
 deletion-preserve = Do not delete the whole release. Your copy may contain other submissions that you must preserve.
 deletion-whole = Delete the ZIP file and every folder that you extracted from it. Empty the recycle bin.
 deletion-extract = Extract the ZIP file if you have not yet done so, then delete the ZIP file.
-deletion-folders = Delete the folders listed above, and the lines with their IDs in tasks.jsonl, files.jsonl, openings.jsonl and SHA256SUMS. Keep everything else, and empty the recycle bin.
+deletion-folders = Delete the folders listed above. Keep everything else, and empty the recycle bin.
 deletion-elsewhere = Delete the listed submissions from other copies, backups and derived data.
 deletion-download = Download the release again.
 deletion-download-hint = Save it in a new folder. It has only what you may still use.

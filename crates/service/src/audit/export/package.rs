@@ -1,0 +1,114 @@
+//! A response package: the combined pack of a case, with the rest of the matter in a directory that the signed index covers.
+
+use std::io::{self, Write};
+
+use attestry_export::{
+    archive::PackWriter,
+    certificate,
+    response::{Audience, DIRECTORY},
+};
+use attestry_proof::{
+    format::FormatVersion,
+    pack::{Reader, combined::CombinedIndex},
+    size::TreeSize,
+};
+use attestry_store::ledger::KeyRecord;
+use tokio::runtime::Handle;
+use uuid::Uuid;
+
+use super::{CombinedPack, PackRequest, PackScope, scope::refused};
+use crate::{
+    ServiceError,
+    audit::AuditService,
+    kernel::access::Stated,
+    legal::cases::response::{Matter, STATUS_PROOFS_MAX},
+};
+
+/// Which package of a case is wanted.
+#[derive(Clone, Copy, Debug)]
+pub struct PackageRequest {
+    /// Whether it is for the other side, instead of the operator's counsel.
+    pub is_for_claimant: bool,
+    /// Whether the submissions' files are included.
+    pub natives: bool,
+    /// The log size for the submissions' packs. The matter is always as it is now.
+    pub at: Option<TreeSize>,
+    /// The default is the log's.
+    pub format: Option<FormatVersion>,
+}
+
+impl AuditService {
+    /// Authorizes a package, and gathers its matter.
+    pub(in crate::audit) async fn response_package(
+        &self,
+        caller: &KeyRecord,
+        case: Uuid,
+        request: PackageRequest,
+        stated: &Stated,
+    ) -> Result<CombinedPack, ServiceError> {
+        let PackageRequest { is_for_claimant, natives, at, format } = request;
+        if is_for_claimant && natives {
+            return Err(refused("the claimant's package never has the submissions' files; export it without native files".to_owned()));
+        }
+        let (audience, reader) = if is_for_claimant {
+            (Audience::Claimant, Reader::Public)
+        } else {
+            (Audience::Counsel, Reader::Legal)
+        };
+        let matter = Box::pin(self.legal.matter(caller, case, audience, natives)).await?;
+        Box::pin(self.prepare_pack(
+            format,
+            caller,
+            PackScope::Case(case),
+            PackRequest { reader, natives, at },
+            stated,
+            Some(matter),
+        ))
+        .await
+    }
+
+    /// Adds the matter to an archive that has the rest of the evidence. It blocks.
+    pub(super) fn write_matter(
+        &self,
+        matter: &Matter,
+        mut index: CombinedIndex,
+        archive: &mut PackWriter<impl Write>,
+        runtime: &Handle,
+    ) -> io::Result<()> {
+        let Matter { response, certificate, documents, reports } = matter;
+        let path = |name: &str| format!("{DIRECTORY}{name}");
+        archive.add(&path("response.pdf"), &response.to_pdf().map_err(io::Error::other)?)?;
+        archive.add(&path("exposure.csv"), &response.exposure_csv()?)?;
+        if let Some((certificate, findings)) = certificate {
+            archive.add(
+                &path("certificate.pdf"),
+                &certificate.to_pdf_with(findings).map_err(io::Error::other)?,
+            )?;
+        }
+        for (place, sha256) in documents {
+            let bytes = runtime
+                .block_on(self.legal.small(response.case, *sha256))
+                .map_err(io::Error::other)?;
+            archive.add(
+                place,
+                &bytes.ok_or_else(|| io::Error::other("an attachment of the case is missing"))?,
+            )?;
+        }
+        for (place, bytes) in reports {
+            archive.add(place, bytes)?;
+        }
+        index.files = archive.written();
+        for (id, _) in index.members().take(STATUS_PROOFS_MAX) {
+            archive.add(
+                &path(&format!("status/{id}.cose")),
+                &runtime.block_on(self.status_proof(id.0)).map_err(io::Error::other)?,
+            )?;
+        }
+        index.files = archive.written();
+        archive.add(
+            &path("declaration.pdf"),
+            &certificate::for_case(response.case, &index, response.issued_at)
+                .map_err(io::Error::other)?,
+        )
+    }
+}

@@ -1,0 +1,82 @@
+//! Status proofs: a signed, dated claim about one submission, with the public entries that are needed to verify it.
+//!
+//! A proof has positions and public statuses only, so it tells nothing that the log's entries do not.
+
+use attestry_proof::{
+    cose::{Attachments, ContentType, SignedStatement},
+    hash::Hash,
+    payload::fields::{Digest, SubmissionId},
+    status_proof::{ENTRIES_MAX, SCHEMA, StatusClaim},
+};
+use uuid::Uuid;
+
+use super::AuditService;
+use crate::{
+    ServiceError,
+    kernel::{genesis::timestamp, read::no_submission},
+};
+
+impl AuditService {
+    /// The proof, as a CBOR sequence. The caller has checked that its reader may read the log's entries.
+    pub(super) async fn status_proof(&self, submission: Uuid) -> Result<Vec<u8>, ServiceError> {
+        let as_of = timestamp(self.kernel.clock.now())?;
+        self.kernel
+            .ledger
+            .submission(submission)
+            .await?
+            .ok_or_else(|| no_submission(submission))?;
+        Box::pin(self.legal.publish_status(submission)).await?;
+        let known = self.kernel.all_entries_about(submission).await?;
+        let last = known.last().ok_or_else(|| no_submission(submission))?;
+        let snapshot = self.releases.snapshot_with(last.index).await?;
+        // The checkpoint may be newer than that list.
+        let mut entries = self.kernel.all_entries_about(submission).await?;
+        entries.retain(|entry| entry.index.0 < snapshot.head.size.0);
+        let status = entries
+            .iter()
+            .rfind(|entry| entry.content_type == ContentType::Status.as_str())
+            .map(|entry| entry.index);
+        let (unlisted, listed) = entries.split_at(entries.len().saturating_sub(ENTRIES_MAX));
+        let claim = StatusClaim {
+            schema: SCHEMA.to_owned(),
+            origin: self.kernel.log.origin().to_owned(),
+            subject: SubmissionId(submission),
+            as_of,
+            size: snapshot.head.size.0,
+            root: Digest(snapshot.head.root),
+            from: unlisted.last().map_or(0, |entry| entry.index.0 + 1),
+            entries: listed.iter().map(|entry| entry.index.0).collect(),
+            status_entry: status.map(|index| index.0),
+        };
+        let payload = serde_json::to_vec(&claim).map_err(|error| ServiceError::Malformed {
+            what: "status proof",
+            reason: error.to_string(),
+        })?;
+        let signature = self.sign_digest(
+            (&claim.origin, claim.subject, Hash::of(&payload)),
+            as_of.unix_seconds(),
+        )?;
+        let mut proof = Attachments { payload: Some(payload), ..Attachments::default() }
+            .encode(&SignedStatement::parse_entry(&signature)?)?;
+        for index in status.into_iter().chain(self.kernel.introductions(snapshot.head.size)) {
+            let (statement, attached) = SignedStatement::parse(
+                &self.releases.public_statement(index, &snapshot).await?.bytes,
+            )?;
+            // A receipt would repeat the inclusion proof.
+            proof.extend(Attachments { receipts: Vec::new(), ..attached }.encode(&statement)?);
+        }
+        Ok(proof)
+    }
+
+    /// The same for a claimant, about a submission that the certificate of their case names.
+    pub(super) async fn status_proof_by_link(
+        &self,
+        secret: &str,
+        submission: Uuid,
+    ) -> Result<Vec<u8>, ServiceError> {
+        if !self.legal.removed_by_link(secret).await?.contains(&submission) {
+            return Err(no_submission(submission));
+        }
+        self.status_proof(submission).await
+    }
+}
