@@ -148,7 +148,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         output
             .line("  start with matter/response.pdf, which also lists what the package leaves out");
     } else if arguments.case.is_some() {
-        output.line("  it does not have the letter, the exposure or the certificate; those need --for legal or --for claimant, without --at");
+        output.line("  it does not have the letter, the exposure or the certificate; those need --for claimant, or --for legal without --at");
     }
     if omits_originals {
         output.line(

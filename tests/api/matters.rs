@@ -102,7 +102,7 @@ pub async fn attach(
 }
 
 pub async fn open(server: &Server, by: &Member, ground: &str) -> Uuid {
-    let request = json!({ "ground": ground, "claimant": "Vane & Orr", "letter": format!("{}.pdf", new_id()), "request_id": new_id() });
+    let request = json!({ "ground": ground, "claimant": "Vane & Orr", "letter": new_id().simple().to_string().repeat(2), "request_id": new_id() });
     let opened =
         server.post("/api/v1/letters").json(&request).by(by).send().await.status(201).json();
     opened["case"].as_str().unwrap().parse().unwrap()
@@ -220,6 +220,7 @@ async fn a_package_has_the_whole_matter_and_the_claimant_gets_nothing_internal()
     for role in ["sample", "internal"] {
         attach(server, officer, case, role, "advice.txt", b"Settle quickly.").await.status(201);
     }
+    attach(server, officer, case, "letter", "copy.txt", b"Settle quickly.").await.status(400);
     uphold(officers, case, &[id.to_string()]).await;
     server.settle().await;
     let late = server.person(&["consumer"], "late@example.org").await;
@@ -240,7 +241,8 @@ async fn a_package_has_the_whole_matter_and_the_claimant_gets_nothing_internal()
     );
     server.send(&purged(server, lab, release, id), lab).await.status(201);
     assert_eq!(recipients().await[0][2], "confirmed");
-    server.send(&hold(server, officer, matter_id(), hold_on(&[id])), officer).await.status(201);
+    let other_matter = matter_id();
+    server.send(&hold(server, officer, other_matter, hold_on(&[id])), officer).await.status(201);
 
     let certificate = get("certificate").await.status(200).body;
     assert_verifies(server, &certificate).await;
@@ -298,14 +300,23 @@ async fn a_package_has_the_whole_matter_and_the_claimant_gets_nothing_internal()
                 "can differ",
             ],
         );
-        let everything = pages + &String::from_utf8_lossy(&package);
+        assert!(!pages.contains("late@"), "their download did not include the quarantined work");
+        let nested = files
+            .iter()
+            .filter(|(path, _)| path.ends_with(".zip"))
+            .flat_map(|(_, zip)| unzipped(zip).into_values());
+        let everything = pages
+            + &String::from_utf8_lossy(&Vec::from_iter(
+                nested.chain(files.values().cloned()).flatten(),
+            ));
         for internal in [
             "Our position is weak.",
             "Settle quickly.",
             "advice.txt",
             "secret-run",
-            "owner@example.org",
+            "ada@example.org",
             "Legal hold placed",
+            &other_matter.to_string(),
         ] {
             assert_eq!(everything.contains(internal), reader == "legal", "{internal} for {reader}");
         }
@@ -314,6 +325,36 @@ async fn a_package_has_the_whole_matter_and_the_claimant_gets_nothing_internal()
         }
     }
     fsck(taken.officers.server).await;
+}
+
+#[tokio::test]
+async fn a_certificate_of_quarantine_names_who_decided_the_files_and_a_paused_deletion() {
+    let taken = Taken::new().await;
+    let (server, officers, work) = (taken.server(), &taken.officers, &taken.works[0]);
+    server
+        .send(&hold(server, &officers.first, matter_id(), hold_on(&[work.id])), &officers.first)
+        .await
+        .status(201);
+    let case = open(server, &officers.first, "trade-secret").await;
+    uphold(officers, case, &[format!("{} {}", work.id, work.file())]).await;
+    server.step(&officers.second, case, &Step::new("propagating", "stays-locked")).await;
+    server.settle().await;
+    let pdf = server
+        .get(format!("/api/v1/cases/{case}/certificate"))
+        .by(&officers.first)
+        .send()
+        .await
+        .status(200)
+        .body;
+    says(
+        &text_of(&pdf),
+        &[
+            "Decided Name of first@",
+            "Kept in quarantine Name of second@",
+            "Only these files",
+            "Deletion is not requested at present",
+        ],
+    );
 }
 
 #[tokio::test]
@@ -372,7 +413,7 @@ async fn the_accused_sees_the_work_what_they_signed_and_the_deadline_but_not_the
         );
     }
 
-    let also_officer = server.person(&["legal"], "owner@example.org").await;
+    let also_officer = server.person_in("operations", &["legal"], "owner@example.org").await;
     for path in ["/cases".to_owned(), format!("/cases/{case}")] {
         assert!(!page(server, &also_officer, &path).await.contains("Vane"), "{path}");
     }

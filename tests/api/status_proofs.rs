@@ -65,8 +65,11 @@ async fn a_true_proof_verifies_and_a_false_one_becomes_evidence() {
     }
     let mut redated = cleared.clone();
     redated[cleared.windows(5).position(|it| it == b"as_of").unwrap() + 10] += 1;
+    assert!(!verify(server, &[&redated]).await.verified);
+    let mut unsigned = cleared.clone();
+    unsigned[split_statements(&cleared, 8).unwrap()[0].len() - 40] ^= 1;
     assert_eq!(
-        verify(server, &[&redated]).await.status_proofs[0].code,
+        verify(server, &[&unsigned]).await.status_proofs[0].code,
         Some("status-proof-signature")
     );
 
@@ -78,6 +81,8 @@ async fn a_true_proof_verifies_and_a_false_one_becomes_evidence() {
     let tomorrow =
         attestry_proof::payload::fields::Timestamp::from_unix_seconds(server.now() + 86_400)
             .unwrap();
+    let beyond = forged(server, &withdrawn, new[1], |claim| claim.entries.push(claim.size));
+    assert!(!verify(server, &[&beyond]).await.verified);
     let lies = [
         forged(server, &withdrawn, old[1], |claim| claim.status_entry = earlier.status_entry),
         forged(server, &withdrawn, new[1], |claim| {

@@ -33,7 +33,8 @@ const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 
 pub struct Browser {
     driver: Child,
-    runtime: Runtime,
+    /// `None` only while it is dropped.
+    runtime: Option<Runtime>,
     client: reqwest::Client,
     session: String,
 }
@@ -63,13 +64,18 @@ fn headless_shell() -> Option<PathBuf> {
 }
 
 impl Browser {
+    /// Also works in an asynchronous test with several threads.
+    fn block_on<T>(&self, future: impl Future<Output = T>) -> T {
+        tokio::task::block_in_place(|| self.runtime.as_ref().unwrap().block_on(future))
+    }
+
     /// Starts one; both programs are needed.
     pub fn start() -> Self {
         let (driver, port) = (0..STARTS_MAX).find_map(|_| driver()).expect("no port is free");
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let session = format!("http://127.0.0.1:{port}/session");
         let client = reqwest::Client::builder().no_proxy().build().unwrap();
-        let mut browser = Self { driver, runtime, client, session };
+        let mut browser = Self { driver, runtime: Some(runtime), client, session };
         let mut options =
             json!({ "perfLoggingPrefs": { "enableNetwork": true, "enablePage": false } });
         let mut arguments = ARGUMENTS.to_vec();
@@ -100,7 +106,7 @@ impl Browser {
         let url = format!("{}{path}", self.session);
         let request = self.client.request(method, &url);
         let request = if body.is_null() { request } else { request.json(&body) };
-        let answer = self.runtime.block_on(async { request.send().await?.bytes().await });
+        let answer = self.block_on(async { request.send().await?.bytes().await });
         let mut answer: Value = serde_json::from_slice(&answer.unwrap()).unwrap();
         let value = answer["value"].take();
         assert!(value.get("error").is_none(), "{url}: {value}");
@@ -248,10 +254,11 @@ impl Drop for Browser {
         let close = json!({ "cmd": "Browser.close", "params": {} });
         let close = self.client.post(format!("{}/goog/cdp/execute", self.session)).json(&close);
         for request in [close, self.client.delete(&self.session)] {
-            let _ended = self.runtime.block_on(async { request.timeout(TIMEOUT).send().await });
+            let _ended = self.block_on(async { request.timeout(TIMEOUT).send().await });
         }
         let _gone = self.driver.kill();
         let _reaped = self.driver.wait();
+        self.runtime.take().unwrap().shutdown_background();
     }
 }
 

@@ -25,11 +25,22 @@ fn a_letter_leads_to_an_erasure_a_package_and_a_dated_status() {
     fs::write(&empty, "").unwrap();
     let run = |command: &[&str]| scene.run("lena", command).exits(DONE).json();
     // This ground has no waiting period.
-    let open =
-        ["case", "open", "--ground", "gdpr-erasure", "--claimant", "Vane & Orr", "--letter", &pdf];
+    let open = [
+        "case",
+        "open",
+        "--ground",
+        "gdpr-erasure",
+        "--claimant",
+        "Vane & Orr",
+        "--organization",
+        "Halvorsen Holding",
+        "--letter",
+        &pdf,
+    ];
     let refused = scene.run("lena", &[&open[..], &["--sample", &empty]].concat()).exits(2).json();
     assert!(refused.to_string().contains("empty.xlsx: the file is empty"), "{refused}");
     let opened = run(&open);
+    scene.run("lena", &open).exits(REFUSED);
     assert_eq!(opened["matches"]["leads"][1]["submissions"], json!([id]));
     let (case, listed) = (opened["case"].as_str().unwrap(), run(&["case", "list"]));
     assert_eq!(
@@ -66,7 +77,11 @@ fn a_letter_leads_to_an_erasure_a_package_and_a_dated_status() {
     reaches(&scene, case, "closed");
     assert_eq!(run(&["case", "exposure", case])["exposure"][0]["submissions"], json!([id]));
     run(&["case", "certificate", case, "--out", &certificate]);
-    assert!(text_of(&fs::read(&certificate).unwrap()).contains("Claimant Vane & Orr"));
+    let text = text_of(&fs::read(&certificate).unwrap());
+    assert!(
+        text.contains("Claimant Vane & Orr") && text.contains("Organization Halvorsen Holding"),
+        "{text}"
+    );
     run(&["export", "--case", case, "--for", "claimant", "--out", &package]);
     assert_eq!(unzipped(&fs::read(&package).unwrap())["matter/documents/1-letter.pdf"], letter());
     crate::cli::page::judged(&package, &scene.trust()).verified();

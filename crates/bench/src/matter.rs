@@ -114,23 +114,20 @@ async fn measure(
     }
 
     let request_id = random_uuid(&OsEntropy);
+    let text = format!(
+        "Dear Sirs, We act for {MISSPELLED} of Bergen, Norway. Our reference is {request_id}."
+    );
     let letter = LetterRequest {
         ground: "trade-secret".into(),
         claimant: "Vane & Orr".into(),
-        letter: format!("{request_id}.txt"),
+        organization: None,
+        letter: attestry_proof::hash::Hash::of(text.as_bytes()).to_hex(),
         means: None,
         arrived_on: None,
         request_id,
     };
     let case = officer.open_for_letter(&letter).await?;
-    officer
-        .attach_document(
-            case,
-            DocumentRole::Letter,
-            &letter.letter,
-            format!("Dear Sirs, We act for {MISSPELLED} of Bergen, Norway.").into(),
-        )
-        .await?;
+    officer.attach_document(case, DocumentRole::Letter, "letter.txt", text.into()).await?;
     let matches = async |_| Ok(officer.case_matches(case).await?.titles.len());
     requests.push(time("matches of a letter, with previews", 1, matches).await?);
     let (mut request, mut submissions) = (by_words(SPELLED), Vec::new());

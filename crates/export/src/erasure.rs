@@ -136,6 +136,10 @@ pub struct Findings {
     pub has_lost_records: bool,
     /// The submissions that stay in quarantine, if the case erased nothing.
     pub quarantined: Vec<Uuid>,
+    /// The files that the case is about, for those of them that it does not list whole.
+    pub quarantined_files: std::collections::BTreeMap<Uuid, Vec<Hash>>,
+    /// The recipients who have no open deletion request, by their position in the certificate's list.
+    pub not_asked: BTreeSet<usize>,
     /// The organization that runs the service.
     pub operator: Option<String>,
     /// The claimant, if the reader may know them.
@@ -190,7 +194,7 @@ impl Certificate {
             self.destroyed(&mut document, found);
         }
         self.approved(&mut document);
-        self.copies(&mut document);
+        self.copies(&mut document, found);
         exposure(&mut document, found);
         self.remains(&mut document, found);
         outcome::signature_block(&mut document, found.operator.as_deref());
@@ -334,7 +338,13 @@ impl Certificate {
         let rows = self.approvals.iter().map(|approval| {
             let name = approval.name.as_deref().unwrap_or("Name not on record");
             [
-                Cell::strong(if approval.is_decision { "Decided" } else { "Approved" }),
+                Cell::strong(if approval.is_decision {
+                    "Decided"
+                } else if self.erasures.is_empty() {
+                    "Kept in quarantine"
+                } else {
+                    "Approved"
+                }),
                 Cell::text(name).and_digest("Key", approval.key.to_string()),
                 Cell::text(utc(approval.at)).and_faint(format!("Entry {}", approval.index)),
             ]
@@ -352,19 +362,22 @@ impl Certificate {
         }
     }
 
-    fn copies(&self, document: &mut Document) {
+    fn copies(&self, document: &mut Document, found: &Findings) {
         document.section("Recipients");
         if self.recipients.is_empty() {
             return document.paragraph("No download of this content in a release is on record.");
         }
         document.paragraph(
-            "Each recipient is asked to delete their copies. A confirmation is their signed \
+            "Unless a row says otherwise, each recipient is asked to delete their copies. A confirmation is their signed \
              statement, not proof of deletion. Download this certificate again for later answers.",
         );
-        let rows = self.recipients.iter().map(|recipient| {
+        let rows = self.recipients.iter().enumerate().map(|(position, recipient)| {
             let answer = Cell::strong(match recipient.answer {
                 Answer::Confirmed => "Deletion confirmed",
                 Answer::Remains => "Declared that copies or derived data remain",
+                Answer::Outstanding if found.not_asked.contains(&position) => {
+                    "Deletion is not requested at present"
+                }
                 Answer::Outstanding => "Not confirmed",
             });
             let entry = recipient.index.map(|at| format!(", entry {at}")).unwrap_or_default();

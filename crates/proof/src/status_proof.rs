@@ -63,7 +63,10 @@ impl StatusClaim {
         let payload =
             attached.payload.filter(|_| statement.header().content_type == ContentType::Pack)?;
         let claim: Self = serde_json::from_slice(&payload).ok()?;
-        (claim.schema == SCHEMA && claim.entries.is_sorted()).then_some((claim, payload, statement))
+        let is_within =
+            claim.entries.iter().chain(&claim.status_entry).all(|index| *index < claim.size);
+        (claim.schema == SCHEMA && is_within && claim.entries.is_sorted())
+            .then_some((claim, payload, statement))
     }
 
     /// Whether the list is wrong about this position, given whether its entry is about the submission.

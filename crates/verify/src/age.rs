@@ -92,7 +92,8 @@ impl Report {
             .filter(|age| *age >= -CLOCK_SKEW_S)
             .map(|age| age.max(0).unsigned_abs());
         let mut summary = match (self.status_date, seconds) {
-            (StatusDate::NotChecked, _) => "the present status was not checked; add a status proof, or --status for a pack or release".to_owned(),
+            (StatusDate::NotChecked, _) if !self.combined_packs.is_empty() => "the present status was not checked; use --status, or verify status proofs by themselves, such as those in a response package's matter/status".to_owned(),
+(StatusDate::NotChecked, _) => "the present status was not checked; add a status proof, or --status for a pack or release".to_owned(),
             (StatusDate::Unknown, _) => "the age of the status is unknown; run `attestry sync` to date the state file".to_owned(),
             (_, None) => "the status is dated in the future; check this computer's clock".to_owned(),
             (StatusDate::Release(_), Some(age)) => {
@@ -105,7 +106,7 @@ impl Report {
             summary =
                 format!("--max-age {} is not met: {summary}", humantime::format_duration(limit));
             if matches!(self.status_date, StatusDate::Known(_)) && seconds.is_some() {
-                summary += "; run `attestry sync`, or get a new status proof";
+                summary += "; run `attestry sync`, or get a new status proof or export; an export is as old as its last entry";
             }
         }
         self.status_age = Some(StatusAge {

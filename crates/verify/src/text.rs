@@ -53,9 +53,10 @@ impl Report {
             );
             if proof.verdict == Verdict::Verified {
                 text.detail(&format!(
-                    "the service signed that it has {} entries among the log's first {}",
+                    "the service signed that it has {} entries at the log's positions {} to {}",
                     proof.claim.entries.len(),
-                    proof.claim.size
+                    proof.claim.from,
+                    proof.claim.size.saturating_sub(1)
                 ));
             }
         }
@@ -207,9 +208,7 @@ impl Text {
         let not_proven = match report.completeness.iter().any(|it| it.complete_up_to.is_some()) {
             true => "see below for how far the pack is complete",
             false if !report.status_proofs.is_empty() => "see the status proof below",
-            false => {
-                "the absence of others is not proven; that requires --status or a status proof"
-            }
+            false => "the absence of others is not proven; that requires --status",
         };
         let mut revocations = format!("{} found", summary.revocations);
         if summary.rotations > 0 {

@@ -89,6 +89,9 @@ pub struct OpenArguments {
         conflicts_with = "received"
     )]
     claimant: Option<String>,
+    /// The organization that the claimant writes for. The certificate names it.
+    #[arg(long, value_name = "NAME", conflicts_with = "received")]
+    organization: Option<String>,
     #[command(flatten)]
     documents: matter::Documents,
     /// How it arrived: letter, e-mail, telephone, in-person or other.
@@ -381,13 +384,17 @@ fn open(arguments: &OpenArguments, output: &Output) -> Result<ExitCode, Failure>
             client.open_case(&OpenCaseRequest { ground, received, means, arrived_on }).await?
         } else {
             let claimant = arguments.claimant.clone().unwrap_or_default();
-            let letter = documents.first().map(|it| it.name.clone()).unwrap_or_default();
+            let letter = documents
+                .first()
+                .map(|it| attestry_proof::hash::Hash::of(&it.bytes).to_hex())
+                .unwrap_or_default();
             let request_id =
                 attestry_platform::entropy::random_uuid(&attestry_platform::entropy::OsEntropy);
             client
                 .open_for_letter(&LetterRequest {
                     ground,
                     claimant,
+                    organization: arguments.organization.clone(),
                     letter,
                     means,
                     arrived_on,

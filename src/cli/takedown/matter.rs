@@ -49,8 +49,8 @@ pub struct CertificateArguments {
 
 pub(super) struct Document {
     role: DocumentRole,
-    pub name: String,
-    bytes: Vec<u8>,
+    name: String,
+    pub bytes: Vec<u8>,
 }
 
 impl Documents {
@@ -155,7 +155,7 @@ fn show_matches(found: &DocumentMatches, output: &Output) {
     };
     search::show(results, &notes, output);
     search::show_names(&results.names, output);
-    output.line("other names in the letter were not searched for");
+    output.line("compare these names with the letter, and attach its exhibits with --sample; erased content is not searched");
 }
 
 pub fn exposure(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure> {

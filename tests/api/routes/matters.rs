@@ -29,7 +29,7 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         }
         "POST /api/v1/letters" => {
             let id = uuid::Uuid::new_v4();
-            server.post("/api/v1/letters").json(&serde_json::json!({ "ground": "trade-secret", "claimant": id, "letter": "a.pdf", "request_id": id }))
+            server.post("/api/v1/letters").json(&serde_json::json!({ "ground": "trade-secret", "claimant": id, "letter": "a".repeat(64), "request_id": id }))
         }
         "POST /api/v1/cases/{id}/files" | "POST /api/v1/cases/{id}/matches" => server
             .post(route[5..].replace("{id}", &world.matter(target).case.to_string()))

@@ -127,7 +127,7 @@ async fn whoever_sent_a_notice_is_told_what_becomes_of_it() {
     let text = crate::api::certificates::verified_text(server, &pdf).await;
     assert!(
         text.contains("No download of this content in a release is on record")
-            && !text.contains("Zephyrine"),
+            && text.contains("Claimant Zephyrine"),
         "{text}"
     );
     let body = written("closed").await;

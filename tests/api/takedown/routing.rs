@@ -117,7 +117,7 @@ async fn a_notice_about_one_program_is_handled_by_its_officers() {
     let shown = page(server, first, &format!("/cases/{case}")).await;
     assert!(shown.contains(&format!("href=\"/submissions/{}\"", work.id)), "{shown}");
     let form = page(server, first, &format!("/cases/{case}/steps/quarantined")).await;
-    assert!(form.contains(&format!("{}</textarea>", work.id)), "{form}");
+    assert!(form.contains(&format!("choose-{}\" data-listed checked", work.id)), "{form}");
 
     let sent = alerts(&scene, case, 2).await;
     assert_eq!(addresses(&sent), ["first@example.org", "second@example.org"]);

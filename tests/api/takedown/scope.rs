@@ -132,6 +132,22 @@ async fn a_case_about_one_file_spares_a_release_without_it() {
         server.post(releases).json(&body).by(&admin).send().await.status(201);
         server.get(format!("{releases}/{name}/content")).by(&lab).send().await.status(200);
     }
+    let undecided = crate::api::matters::open(server, &scene.first, "trade-secret").await;
+    let list = server.case_list(&scene.first, undecided, &[line(id, b"secret.txt")]).await;
+    server
+        .step(&scene.first, undecided, &Step::new("triaged", "content-identified").concerns(list))
+        .await;
+    let rows = server
+        .get(format!("/api/v1/cases/{undecided}/exposure"))
+        .by(&scene.first)
+        .send()
+        .await
+        .status(200)
+        .json();
+    assert_eq!(
+        Vec::from_iter(rows.as_array().unwrap().iter().filter_map(|it| it["release"].as_str())),
+        ["pilot 1"]
+    );
     let case = scene.objected_to(&[line(id, b"secret.txt")]).await;
     let shown = scene.reaches(case, "propagating").await;
     let asked =

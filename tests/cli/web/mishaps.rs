@@ -525,6 +525,16 @@ fn a_real_folder_is_sifted_scanned_on_the_device_and_passes_a_proxy() {
     says(&site, "plan/in/two.txt");
     // The page warns of leaving until the draft is saved.
     browser.wait("return dispatchEvent(new Event('beforeunload', { cancelable: true }))");
+    site.go("/submissions");
+    browser
+        .wait("return document.querySelector('#unfinished-drafts a')?.checkVisibility() === true");
+    site.is_sound("unfinished-drafts");
+    site.go(browser
+        .run("return document.querySelector('#unfinished-drafts a').getAttribute('href')")
+        .as_str()
+        .unwrap());
+    says(&site, "plan/in/two.txt");
+    browser.wait("return dispatchEvent(new Event('beforeunload', { cancelable: true }))");
     // Signing out leaves nothing for the next user of this browser.
     site.go("/submissions");
     site.press(".top form[action='/sign-out'] button", START);

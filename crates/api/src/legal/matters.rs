@@ -20,7 +20,9 @@ pub struct LetterRequest {
     /// The ground, by its name in the takedown policy.
     pub ground: String,
     pub claimant: String,
-    /// The letter's file name.
+    /// The organization that the letter is about, if the claimant writes for another. The certificate names it.
+    pub organization: Option<String>,
+    /// The letter's SHA-256 hash, by which a repeated letter is recognized.
     pub letter: String,
     /// `letter` (the default), `e-mail`, `telephone`, `in-person` or `other`.
     pub means: Option<String>,

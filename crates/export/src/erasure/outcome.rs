@@ -53,10 +53,19 @@ pub(super) fn quarantined(document: &mut Document, found: &Findings) {
         "*This content was not erased.* It is not cleared for any use, no release delivers it, and only legal officers can open its \
          files. The service checked each submission when it issued this certificate.",
     );
-    let rows = found.quarantined.iter().map(|id| [Cell::digest(id.to_string())]).collect();
+    let rows = found.quarantined.iter().map(|id| {
+let extent = found.quarantined_files.get(id).map_or_else(|| Cell::text("The whole submission"), |files| {
+let cell = Cell::text("Only these files. What this certificate says of recipients and exposure applies to them alone.");
+files.iter().fold(cell, |cell, file| cell.and_digest("SHA-256", file.to_string()))
+});
+[Cell::digest(id.to_string()), extent]
+}).collect();
     document.table(Table {
         summary: "The quarantined submissions",
-        columns: [Column { name: "Submission", share: 100.0 }],
+        columns: [
+            Column { name: "Submission", share: 40.0 },
+            Column { name: "The case is about", share: 60.0 },
+        ],
         rows,
     });
 }

@@ -22,11 +22,15 @@ pub fn timeline(document: &mut Document, dossier: &Dossier, facts: &Facts, peopl
     document.keep_together(230.0);
     document.section("Timeline");
     let events = &dossier.custody.events;
-    document.paragraph(
-        "Every statement about the submission and its legal holds and cases, in log order. A line \
+    let which = match dossier.index.reader {
+        attestry_proof::pack::Reader::Public => "The statements in this pack",
+        _ => "Every statement about the submission and its legal holds and cases",
+    };
+    document.paragraph(&format!(
+        "{which}, in log order. A line \
          connects each statement to the previous one on the same subject. Times show when the \
-         service logged the statement, by its own clock. The order does not depend on any clock.",
-    );
+         service logged the statement, by its own clock. The order does not depend on any clock."
+    ));
     let speakers = facts.speakers(dossier);
     let lanes = speakers.iter().map(|speaker| (looks(*speaker), title(*speaker))).collect();
     // The submission's own events are one chain, those of each hold or case another one.

@@ -31,12 +31,13 @@ class StatusExamination extends AttachedExamination {
     const signed = await parseStatement(first, "the claim");
     const payload = signed.unprotected.get("attestry-payload");
     require(payload instanceof Uint8Array && sameBytes(await sha256(payload), signed.digest), "the claim is not the one that was signed");
-    await verifyStatement(signed, this.identity.serviceKey);
+    await verifyStatement(signed, this.identity?.serviceKey);
     const claim = JSON.parse(String(textOf(payload, "the claim")));
-    const isForm = claim?.schema === "attestry/status-proof/v1" && Array.isArray(claim.entries) && isSize(claim.from);
+    const isForm = claim?.schema === "attestry/status-proof/v1" && Array.isArray(claim.entries) && isSize(claim.from)
+      && claim.entries.every((/** @type {number} */ index) => index < claim.size);
     require(isForm && signed.subject === `urn:uuid:${claim.subject}`, "this is not a status proof, or it has an unsupported version");
     /** @type {any[]} */
-    const statements = this.statements;
+    const statements = this.statements ?? [];
     const isNamed = statements.some(({ provenAt, root }) => provenAt === claim.size && hex(root) === claim.root);
     require(isNamed && claim.origin === this.index.origin && signed.audience === claim.origin, "the claim is for another checkpoint");
     for (const { index, subject, type, issuedAt } of statements) {

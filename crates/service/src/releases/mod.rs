@@ -2,6 +2,7 @@
 
 pub mod agreements;
 mod announce;
+pub(crate) mod availability;
 #[doc(hidden)]
 pub mod contents;
 mod create;

@@ -156,7 +156,9 @@ impl AuditService {
         let of = format!("pack of {}", scope.description());
         let stated =
             Stated { note: Some(request.note(&of, stated.note.as_ref())?), ..stated.clone() };
-        let gathering = self.begin_gathering(request, format, snapshot).await?;
+        let mut gathering = self.begin_gathering(request, format, snapshot).await?;
+        gathering.only_case =
+            matter.as_ref().filter(|_| !request.reader.is_shown_all()).map(|it| it.response.case);
         if request.at.is_some() {
             chosen.items.retain(|item| item.record.stored_at <= gathering.as_of.unix_seconds());
         }

@@ -68,6 +68,8 @@ pub(super) struct Gathering {
     pub(super) snapshot: Snapshot,
     pub(super) origin: String,
     pub(super) as_of: Timestamp,
+    /// In a claimant's package: their case. Holds and other cases leave no trace in it.
+    pub(super) only_case: Option<Uuid>,
     /// The takedown rules at that size, for a reader from whom some cases are withheld.
     rules: Option<Rules>,
     /// The policy bundles that were read, by digest.
@@ -116,6 +118,7 @@ impl AuditService {
                 false => self.kernel.takedown_rules_at(size).await?,
             },
             bundles: HashMap::new(),
+            only_case: None,
         })
     }
 
@@ -150,7 +153,8 @@ impl AuditService {
         gathering: &mut Gathering,
     ) -> Result<PackContent, ServiceError> {
         let is_production = gathering.is_production();
-        let Gathering { request, format, snapshot, origin, as_of, rules, bundles } = gathering;
+        let Gathering { request, format, snapshot, origin, as_of, rules, bundles, only_case } =
+            gathering;
         let (request, size) = (*request, snapshot.head.size);
         let mut found = Found::new();
         self.add_about(submission, (size, request), &mut found).await?;
@@ -158,6 +162,11 @@ impl AuditService {
             return Err(ServiceError::NoSuchPosition { size });
         };
         self.add_matters(submission, (size, request, first), rules.as_ref(), &mut found).await?;
+        if let Some(case) = *only_case {
+            found.retain(|_, it| {
+                [submission, case].map(Subject::Submission).contains(&it.statement.header().subject)
+            });
+        }
         let events: Vec<u64> = found.keys().copied().collect();
         self.add_keys(size, &[], &mut found).await?;
         let policies = self.add_policies(&events, (size, bundles), &mut found).await?;

@@ -33,6 +33,7 @@ use crate::{
         envelopes::DEFAULT_LOCALE,
         interview::{questions::Interview, recall::replies_of, wording::Wording},
     },
+    releases::availability::Availability,
 };
 
 /// Most releases that a report names.
@@ -108,8 +109,16 @@ impl AuditService {
             listed.retain(|release| release.index.0 < dossier.index.size);
             listed.sort_by_key(|release| release.index);
             let mut releases = Vec::new();
+            let mut availability = Availability::default();
+            for (index, payload) in &dossier.evidence.payloads {
+                availability.add(LeafIndex(*index), payload);
+            }
             for release in listed {
-                let downloads = self.first_downloads(release.id, dossier.index.size).await?;
+                let downloads = self
+                    .first_downloads(release.id, dossier.index.size, |at| {
+                        availability.delivers(release.purpose, at)
+                    })
+                    .await?;
                 keys.extend(downloads.iter().map(|(key, _)| *key));
                 let downloads = downloads.into_iter().map(|(key, at)| (key.to_string(), at));
                 let before = submission.as_u128().checked_sub(1).map(Uuid::from_u128);
@@ -232,11 +241,12 @@ impl AuditService {
         Ok(holders)
     }
 
-    /// Each key that downloaded a release within the first `size` entries, with the time of its first download.
-    async fn first_downloads(
+    /// Each key that downloaded a release within the first `size` entries, with the time of its first download that counts.
+    pub(super) async fn first_downloads(
         &self,
         release: Uuid,
         size: u64,
+        counts: impl Fn(LeafIndex) -> bool,
     ) -> Result<Vec<(Thumbprint, Timestamp)>, ServiceError> {
         let (mut downloads, mut seen, mut from) = (Vec::new(), BTreeSet::new(), LeafIndex(0));
         loop {
@@ -244,9 +254,10 @@ impl AuditService {
             let entries =
                 self.kernel.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
             let indices = entries.iter().map(|entry| entry.index).filter(|index| index.0 < size);
-            let indices: Vec<LeafIndex> = indices.collect();
+            let mut indices: Vec<LeafIndex> = indices.collect();
             let Some(last) = indices.last() else { return Ok(downloads) };
             from = LeafIndex(last.0 + 1);
+            indices.retain(|index| counts(*index));
             for page in indices.chunks(EVENTS_PER_QUESTION) {
                 let payloads = self.kernel.payloads_of(release, page).await?;
                 for (bytes, sealed) in payloads.into_iter().flatten() {

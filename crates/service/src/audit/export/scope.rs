@@ -165,7 +165,29 @@ impl AuditService {
     /// Recipients are named by their e-mail domain, which identifies the organization and not its staff.
     async fn add_recipients(&self, submission: Uuid, to: &mut Person) -> Result<(), ServiceError> {
         let copies = self.kernel.ledger.recipients().with_copies(submission, u32::MAX).await?;
+        let mut availability = crate::releases::availability::Availability::default();
+        if !copies.is_empty() {
+            self.kernel
+                .visit_payloads(submission, |entry, payload, _| {
+                    availability.add(entry.index, &payload)
+                })
+                .await?;
+        }
         for (release, key) in copies {
+            let (availability, release) = (&availability, &release);
+            let has_download = |was_delivered: bool| async move {
+                let counts = |at| availability.delivers(release.purpose, at) == was_delivered;
+                for (by, _) in self.first_downloads(release.id, u64::MAX, counts).await? {
+                    if self.identity.latest_key(by).await?.key.thumbprint() == key {
+                        return Ok::<_, ServiceError>(true);
+                    }
+                }
+                Ok(false)
+            };
+            // A recipient whose download a restore has lost has neither kind, and is named.
+            if has_download(false).await? && !has_download(true).await? {
+                continue;
+            }
             let profile = match self.kernel.key(key).await?.person {
                 Some(person) => self.identity.profile(person).await?,
                 None => None,

@@ -133,12 +133,20 @@ impl LegalService {
         signed: &mut HashMap<Hash, bool>,
         findings: &mut Findings,
     ) -> Result<(), ServiceError> {
-        let mut decision = None;
-        self.kernel.visit_payloads(case, |entry, payload, _| {
-if matches!(payload, Payload::CaseStep(step) if step.body().to == CaseState::Propagating) {
-decision = Some((entry.leaf_hash, true));
-}
-}).await?;
+        let (mut decision, mut remedy) = (None, None);
+        self.kernel
+            .visit_payloads(case, |entry, payload, _| {
+                let Payload::CaseStep(step) = payload else { return };
+                match step.body().to {
+                    CaseState::Upheld | CaseState::PartlyUpheld => {
+                        decision = Some((entry.leaf_hash, true))
+                    }
+                    CaseState::Propagating => remedy = Some((entry.leaf_hash, false)),
+                    _ => {}
+                }
+            })
+            .await?;
+        signed.extend(remedy);
         signed.extend(decision);
         for submission in &findings.quarantined {
             Box::pin(self.publish_status(*submission)).await?;
@@ -152,6 +160,8 @@ decision = Some((entry.leaf_hash, true));
         }
         let mut targets = self.concerned_by(case).await?;
         targets.retain(|it| findings.quarantined.contains(&it.submission));
+        findings.quarantined_files =
+            targets.iter().filter_map(|it| Some((it.submission, it.files.clone()?))).collect();
         let exposure = Box::pin(self.exposure(case, &targets)).await?;
         findings.downloads = exposure.count(Activity::Downloaded);
         findings.exports = exposure.count(Activity::Exported);
@@ -212,7 +222,7 @@ decision = Some((entry.leaf_hash, true));
         let is_partial = only.is_none() && (erasures.len() as u64) < erased_in_case;
         let approvals = self.approvals_among(case, &signed).await?;
         proof.extend(approvals.iter().map(|approval| (LeafIndex(approval.index), None)));
-        let (recipients, has_more) = self.recipients_certified(case, only).await?;
+        let (recipients, has_more) = self.recipients_certified(case, only, &mut findings).await?;
         proof.extend(recipients.iter().filter_map(|it| Some((LeafIndex(it.index?), None))));
         let (proof, checkpoint) = self.prove(proof).await?;
         if !erasures.is_empty() {
@@ -303,6 +313,7 @@ decision = Some((entry.leaf_hash, true));
         &self,
         case: Uuid,
         only: Option<Uuid>,
+        findings: &mut Findings,
     ) -> Result<(Vec<Recipient>, bool), ServiceError> {
         let store = self.kernel.ledger.recipients();
         let records = store.of_case(case, RECIPIENTS_MAX).await?;
@@ -322,6 +333,9 @@ decision = Some((entry.leaf_hash, true));
                 (_, Some(declared)) => (Answer::Remains, Some(declared)),
                 _ => (Answer::Outstanding, None),
             };
+            if answer == Answer::Outstanding && Box::pin(self.is_deletion_paused(record)).await? {
+                findings.not_asked.insert(recipients.len());
+            }
             recipients.push(Recipient {
                 name: self.recipient_name(record.recipient).await?,
                 key: record.recipient,

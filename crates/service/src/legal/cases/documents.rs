@@ -77,17 +77,27 @@ impl LegalService {
         let mut fields =
             BTreeMap::from([("claimant".to_owned(), request.claimant.trim().to_owned())]);
         let forms = self.notice_forms()?;
-        if forms.iter().any(|form| {
-            form.ground == request.ground
-                && form.fields.iter().any(|field| field.name == "attachment")
-        }) {
-            fields.insert("attachment".to_owned(), harmless(&request.letter));
+        let letter = Hash::from_hex(&request.letter)
+            .ok_or_else(|| invalid("give the letter's SHA-256 hash"))?;
+        let organization =
+            request.organization.as_deref().map(str::trim).filter(|name| !name.is_empty());
+        let asks = |name: &str| {
+            forms.iter().any(|form| {
+                form.ground == request.ground && form.fields.iter().any(|field| field.name == name)
+            })
+        };
+        if asks("attachment") {
+            fields.insert(
+                "attachment".to_owned(),
+                format!("A letter with the SHA-256 hash {letter}"),
+            );
         }
+        fields.extend(organization.map(|name| ("employer".to_owned(), name.to_owned())));
         let notice = Notice { ground: request.ground.clone(), fields, files: Vec::new() };
         Ok(self.enter_notice(officer, &notice, arrival, link_base).await?.case)
     }
 
-    /// Attaches a file. Attaching it again changes only its role.
+    /// Attaches a file. Attaching it again changes only its role, unless it is internal.
     pub(in crate::legal) async fn attach_document(
         &self,
         officer: &KeyRecord,
@@ -108,12 +118,22 @@ impl LegalService {
         {
             return Ok(same.clone());
         }
-        if earlier.len() >= DOCUMENTS_MAX {
+        if earlier
+            .iter()
+            .any(|(_, it)| it.sha256 == sha256.to_hex() && it.role == Some(DocumentRole::Internal))
+        {
             return Err(refused(
                 name,
-                format_args!(
-                    "officers can attach at most {DOCUMENTS_MAX} files to a case; put further ones into a ZIP file"
-                ),
+                "it is attached as an internal document, and stays withheld from the claimant",
+            ));
+        }
+        // A file can always be withheld from the claimant.
+        let withholds = role == DocumentRole::Internal
+            && earlier.iter().any(|(_, it)| it.sha256 == sha256.to_hex());
+        if earlier.len() >= DOCUMENTS_MAX && !withholds {
+            return Err(refused(
+                name,
+                format_args!("officers can attach at most {DOCUMENTS_MAX} files to a case"),
             ));
         }
         // The number makes a return to an earlier role a new answer.

@@ -10,7 +10,6 @@ use attestry_proof::{
         access::{Access, AccessAct, AccessObject},
         consumer::{Removed, RunKind},
         erasure::ErasureScope,
-        withdrawal::Purpose,
     },
     size::LeafIndex,
 };
@@ -24,7 +23,11 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use crate::{ServiceError, legal::LegalService, releases::prompts::previewed};
+use crate::{
+    ServiceError,
+    legal::LegalService,
+    releases::{availability::Availability, prompts::previewed},
+};
 
 /// What tells one row from another.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -65,8 +68,9 @@ pub(super) struct RecipientStatement {
 pub(super) struct Exposure {
     rows: BTreeMap<RowKey, Contacts>,
     pub statements: Vec<RecipientStatement>,
-    /// Each submission's public statuses: position, and what it was then cleared for.
-    clearances: HashMap<Uuid, Vec<(LeafIndex, Vec<Purpose>)>>,
+    clearances: HashMap<Uuid, Availability>,
+    /// The releases that have none of a submission's listed files.
+    spared: HashMap<Uuid, Vec<Uuid>>,
 }
 
 impl RowKey {
@@ -91,15 +95,6 @@ impl Exposure {
     pub fn count(&self, activity: Activity) -> usize {
         self.rows.iter().filter(|(key, _)| key.activity == activity).map(|(_, it)| it.count).sum()
     }
-
-    /// A release delivers only what is cleared at the time of the download.
-    fn was_available(&self, submission: Uuid, purpose: Purpose, at: LeafIndex) -> bool {
-        let status = self
-            .clearances
-            .get(&submission)
-            .and_then(|all| all.iter().rfind(|(index, _)| *index < at));
-        status.is_none_or(|(_, purposes)| purposes.contains(&purpose))
-    }
 }
 
 impl LegalService {
@@ -122,6 +117,9 @@ impl LegalService {
         let (mut exposure, mut releases) = (Exposure::default(), BTreeMap::new());
         for target in concerned {
             self.add_readers(case, target, &mut exposure).await?;
+            exposure
+                .spared
+                .insert(target.submission, Box::pin(self.releases_without(target)).await?);
             let listing =
                 self.kernel.ledger.uses().releases_with(target.submission, u32::MAX).await?;
             releases.extend(listing.into_iter().map(|release| (release.id, release)));
@@ -199,9 +197,7 @@ impl LegalService {
         self.kernel
             .visit_payloads(id, |entry, payload, _| match payload {
                 Payload::Access(access) if !is_erased => accesses.push(access.body().clone()),
-                Payload::Status(status) => {
-                    statuses.push((entry.index, status.body().purposes.clone()))
-                }
+                Payload::Status(_) => statuses.add(entry.index, &payload),
                 Payload::ErasureOrdered(order) => match (&order.body().scope, &mut files) {
                     (ErasureScope::Everything, _) => is_erased = true,
                     // A case forgets the hashes of the files that it has erased.
@@ -255,7 +251,9 @@ impl LegalService {
     ) -> Result<(), ServiceError> {
         let store = self.kernel.ledger.recipients();
         let mut members = store.concerned_in(case, release.id, u32::MAX).await?;
-        members.retain(|id| exposure.clearances.contains_key(id));
+        members.retain(|id| {
+            exposure.spared.get(id).is_some_and(|spared| !spared.contains(&release.id))
+        });
         let Some(first) = members.first().copied() else { return Ok(()) };
         let those = |test: &dyn Fn(Uuid) -> bool| {
             Vec::from_iter(members.iter().copied().filter(|id| test(*id)))
@@ -285,7 +283,7 @@ impl LegalService {
                     let activity =
                         if range.is_some() { Activity::Previewed } else { Activity::Received };
                     let had = those(&|id| {
-                        exposure.was_available(id, release.purpose, index)
+                        exposure.clearances[&id].delivers(release.purpose, index)
                             && range.as_ref().is_none_or(|it| it.contains(&id))
                     });
                     if activity == Activity::Received {

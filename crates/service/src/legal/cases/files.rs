@@ -74,31 +74,41 @@ impl LegalService {
         let Some((store, list)) = self.kernel.ledger.legal().scope().zip(list) else {
             return Ok(());
         };
-        for target in targets.iter().filter(|it| it.files.as_ref().is_some_and(|it| !it.is_empty()))
-        {
-            let submission = target.submission;
-            let released = store.released_lists(submission).await?;
-            if released.is_empty() || self.clearance.is_destroyed(submission).await? {
-                continue;
-            }
-            let named = self.intake.with_extracted_text(target.clone()).await?.files;
-            let mut named = BTreeSet::from_iter(named.into_iter().flatten());
-            // A reopened case still asks for the deletion of what it erased before.
-            named.extend(self.kernel.statements_about(submission).await?.erased_files);
-            let mut affected = BTreeSet::new();
-            for commitment in released.iter().flat_map(|(_, lists)| *lists).collect::<BTreeSet<_>>()
-            {
-                if self.clearance.lists_any(submission, commitment, &named).await? {
-                    affected.insert(commitment);
-                }
-            }
-            let spared =
-                released.iter().filter(|(_, lists)| !lists.iter().any(|it| affected.contains(it)));
-            let spared: Vec<Uuid> = spared.map(|(release, _)| *release).collect();
+        for target in targets {
+            let spared = self.releases_without(target).await?;
             if !spared.is_empty() {
-                store.spare((case, list), submission, &spared).await?;
+                store.spare((case, list), target.submission, &spared).await?;
             }
         }
         Ok(())
+    }
+
+    /// The releases that have the submission, but none of the named files.
+    pub(super) async fn releases_without(
+        &self,
+        target: &ConcernedSubmission,
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        let names_files = target.files.as_ref().is_some_and(|it| !it.is_empty());
+        let Some(store) = self.kernel.ledger.legal().scope().filter(|_| names_files) else {
+            return Ok(Vec::new());
+        };
+        let submission = target.submission;
+        let released = store.released_lists(submission).await?;
+        if released.is_empty() || self.clearance.is_destroyed(submission).await? {
+            return Ok(Vec::new());
+        }
+        let named = self.intake.with_extracted_text(target.clone()).await?.files;
+        let mut named = BTreeSet::from_iter(named.into_iter().flatten());
+        // A reopened case still asks for the deletion of what it erased before.
+        named.extend(self.kernel.statements_about(submission).await?.erased_files);
+        let mut affected = BTreeSet::new();
+        for commitment in released.iter().flat_map(|(_, lists)| *lists).collect::<BTreeSet<_>>() {
+            if self.clearance.lists_any(submission, commitment, &named).await? {
+                affected.insert(commitment);
+            }
+        }
+        let spared =
+            released.iter().filter(|(_, lists)| !lists.iter().any(|it| affected.contains(it)));
+        Ok(spared.map(|(release, _)| *release).collect())
     }
 }

@@ -84,7 +84,7 @@ fn contact(
         row.run = None;
         // Legal holds are withheld.
         row.deletion =
-            row.deletion.map(|it| if it == Deletion::Paused { Deletion::Outstanding } else { it });
+            row.deletion.map(|it| if it == Deletion::Paused { Deletion::NotRequested } else { it });
     }
     Ok(Contact {
         who,
@@ -420,7 +420,10 @@ fn always_withheld(audience: Audience, has_natives: bool) -> Vec<[&'static str; 
         ),
         Audience::Claimant => {
             let more = [
-                ["Any legal holds and other cases", INTERNAL],
+                [
+                    "Any legal holds and other cases, except as they affect a submission's public status",
+                    INTERNAL,
+                ],
                 [
                     "Contractors' names, answers and files, and the reviews",
                     "Personal data and confidential information of third parties. Their hashes and signatures are included",

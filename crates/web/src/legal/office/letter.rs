@@ -154,7 +154,8 @@ pub(crate) async fn open(
                 .filled("claimant")
                 .ok_or_else(|| mend("claimant", "letter-no-claimant"))?
                 .to_owned(),
-            letter: letter.name.clone(),
+            organization: typed.filled("organization").map(str::to_owned),
+            letter: attestry_proof::hash::Hash::of(&letter.bytes).to_hex(),
             means: typed.filled("means").map(str::to_owned),
             arrived_on: typed.filled("arrived").map(str::to_owned),
             request_id: read("the form", typed.get("once"))?,

@@ -2,6 +2,7 @@ letter-title = Ein Schreiben beantworten
 letter-lead = Legen Sie das Schreiben ab. Der Fall zeigt dann die Einreichungen, die zu den Namen darin passen.
 letter-refused = Der Fall wurde nicht eröffnet
 letter-claimant = Anspruchsteller
+letter-organization = Im Auftrag von
 letter-ground = Grund
 letter-go = Fall eröffnen und Treffer suchen
 letter-missing = Wählen Sie das Schreiben aus.

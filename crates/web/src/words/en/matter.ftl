@@ -2,6 +2,7 @@ letter-title = Answer a letter
 letter-lead = Drop in the letter. The case opens with the submissions that match the names in it.
 letter-refused = The case was not opened
 letter-claimant = Claimant
+letter-organization = On behalf of
 letter-ground = Ground
 letter-go = Open case and find matches
 letter-missing = Choose the letter.
