@@ -413,7 +413,12 @@ async fn the_accused_sees_the_work_what_they_signed_and_the_deadline_but_not_the
         );
     }
 
-    let also_officer = server.person_in("operations", &["legal"], "owner@example.org").await;
+    let scene = Scene::new().await;
+    let server = &scene.server;
+    let also_officer = server.person(&["contractor", "legal"], "both@example.org").await;
+    let own = self::work(server, &also_officer, "Corvane", Value::Null, "Rates.").await;
+    let case = open(server, &scene.first, "trade-secret").await;
+    uphold(&scene, case, &[own.id.to_string()]).await;
     for path in ["/cases".to_owned(), format!("/cases/{case}")] {
         assert!(!page(server, &also_officer, &path).await.contains("Vane"), "{path}");
     }

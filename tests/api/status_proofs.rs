@@ -113,7 +113,7 @@ async fn a_true_proof_verifies_and_a_false_one_becomes_evidence() {
         ])
     };
     assert_eq!(monitor(&cleared).exits(DONE).json()["proofs"][0]["later_status"], "withdrawn");
-    judged(&proof, &trust).shows("the service signed this status");
+    judged(&proof, &trust).verified().shows("cleared, training, evaluation");
     for lie in lies {
         assert!(verify(server, &[&lie]).await.verified, "by itself, a lie cannot be told");
         assert_eq!(monitor(&lie).exits(REFUSED).json()["proofs"][0]["evidence"], json!(evidence));

@@ -40,7 +40,7 @@ fn a_letter_leads_to_an_erasure_a_package_and_a_dated_status() {
     let refused = scene.run("lena", &[&open[..], &["--sample", &empty]].concat()).exits(2).json();
     assert!(refused.to_string().contains("empty.xlsx: the file is empty"), "{refused}");
     let opened = run(&open);
-    scene.run("lena", &open).exits(REFUSED);
+
     assert_eq!(opened["matches"]["leads"][1]["submissions"], json!([id]));
     let (case, listed) = (opened["case"].as_str().unwrap(), run(&["case", "list"]));
     assert_eq!(

@@ -49,7 +49,7 @@ const SCRIPT: [&str; 28] = [
     include_str!("verifier/page.js"),
 ];
 /// How many parts at the end only the page uses.
-const PAGE_PARTS: usize = 8;
+const PAGE_PARTS: usize = 9;
 
 static VERIFIER: LazyLock<Verifier> = LazyLock::new(Verifier::assemble);
 

@@ -41,7 +41,7 @@ pub enum Command {
     Open(OpenArguments),
     /// Attach a letter, the claimant's samples or internal documents to a case.
     Attach(matter::AttachArguments),
-    /// Find the submissions that a case's letters and samples point to.
+    /// Find the submissions that a case's letter and samples point to.
     Matches(ShowArguments),
     /// Show who read, received or used a case's content, and who has confirmed its deletion.
     Exposure(ShowArguments),

@@ -135,6 +135,7 @@ async fn a_letter_is_answered_in_six_pages_and_fourteen_clicks() {
     let case = page.rsplit('/').next().unwrap().parse().unwrap();
     server
         .until("the case closes", async || {
+            server.service.catch_up().await.unwrap();
             (server.case(&lena, case).await["case"]["state"] == "closed").then_some(())
         })
         .await;
