@@ -19,7 +19,7 @@ use crate::{
         support::Server,
     },
     cli::{
-        page::judged,
+        page::verdict_on,
         support::{DONE, REFUSED, attestry},
     },
 };
@@ -113,7 +113,7 @@ async fn a_true_proof_verifies_and_a_false_one_becomes_evidence() {
         ])
     };
     assert_eq!(monitor(&cleared).exits(DONE).json()["proofs"][0]["later_status"], "withdrawn");
-    judged(&proof, &trust).verified().shows("cleared, training, evaluation");
+    verdict_on(&proof, &trust).verified().shows("cleared, training, evaluation");
     for lie in lies {
         assert!(verify(server, &[&lie]).await.verified, "by itself, a lie cannot be told");
         assert_eq!(monitor(&lie).exits(REFUSED).json()["proofs"][0]["evidence"], json!(evidence));
@@ -123,5 +123,5 @@ async fn a_true_proof_verifies_and_a_false_one_becomes_evidence() {
             (false, Some("status-proof-false"))
         );
     }
-    judged(&evidence, &trust).refused("false status proof");
+    verdict_on(&evidence, &trust).refused("false status proof");
 }

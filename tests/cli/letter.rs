@@ -41,7 +41,7 @@ fn a_letter_leads_to_an_erasure_a_package_and_a_dated_status() {
     assert!(refused.to_string().contains("empty.xlsx: the file is empty"), "{refused}");
     let opened = run(&open);
 
-    assert_eq!(opened["matches"]["leads"][1]["submissions"], json!([id]));
+    assert_eq!(opened["matches"]["leads"][2]["submissions"], json!([id]));
     let (case, listed) = (opened["case"].as_str().unwrap(), run(&["case", "list"]));
     assert_eq!(
         (listed["cases"].as_array().unwrap().len(), &listed["cases"][0]["claimant"]),

@@ -171,6 +171,13 @@ impl Said {
     }
 }
 
+/// The page's verdict on a file that need not verify.
+pub fn verdict_on(file: &str, trust: &str) -> Said {
+    let mut page = Page::open();
+    page.trust(trust);
+    page.judge(&fs::read(file).unwrap())
+}
+
 /// The page's verdict on a pack, under a trust file.
 pub fn judged(pack: &str, trust: &str) -> Said {
     let mut page = Page::open();

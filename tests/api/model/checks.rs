@@ -131,7 +131,12 @@ impl World {
         let proves = |status: &str| {
             String::from_utf8_lossy(&proof).contains(&format!("\"status\":\"{status}\""))
         };
-        same("proven erased", &proves("erased"), &it.is_erased)?;
+        // Format version 1 publishes held work as uncleared, so that its tools keep their copies.
+        let is_inexact = !self.format.supports(Feature::Recall)
+            && facts.holds.iter().any(|hold| facts.reaches(hold, it));
+        if !(is_inexact && proves("uncleared")) {
+            same("proven erased", &proves("erased"), &it.is_erased)?;
+        }
         same("proven cleared", &proves("cleared"), &(status == "cleared"))?;
         self.compare_copies(it).await?;
         if it.is_erased {

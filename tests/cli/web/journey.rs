@@ -117,7 +117,8 @@ fn take_down(ada: &Site, leo: &Site, claimant: &Site, id: &str) -> String {
     leo.browser.click("#why-erasure-due");
     leo.browser.write("#text", "The memo names the claimant.");
     leo.press("main form[method=post] button", "Review and sign");
-    assert!(leo.words().contains("A memo") && !leo.words().contains(id), "{}", leo.words());
+    let confirmation = leo.browser.text("return document.getElementById('action').innerText");
+    assert!(confirmation.contains("A memo") && !confirmation.contains(id), "{confirmation}");
     sign(leo, GROUND);
     ada.go(&page);
     ada.browser.click("form[action$='/approval'] button");

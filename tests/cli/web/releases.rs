@@ -99,7 +99,7 @@ fn a_release_is_taken_along_and_verified_and_its_use_is_stated() {
     site.go("/lineage");
     site.browser.write("#of", "nothing");
     site.browser.click("main .jump button");
-    let none = "return document.body.innerText.includes('There is no run with this name')";
+    let none = "return document.body.innerText.includes('There is no run or model with this name')";
     site.browser.wait(none);
     assert_eq!(site.browser.text("return location.pathname + location.search"), "/lineage");
     assert_eq!(site.browser.text("return document.title"), "Lineage – Attestry");
