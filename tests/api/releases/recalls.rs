@@ -197,7 +197,7 @@ async fn a_hold_on_a_release_also_suspends_what_was_recalled_before() {
     taken.becomes(gone, Some(Recalled)).await;
     taken.becomes(other, None).await;
     let page = taken.page("/releases/1.0").await;
-    let is_listed = |work: &Work| page.contains(&work.id.to_string());
+    let is_listed = |work: &Work| page.contains(&format!("submissions/{}", work.id));
     assert!(is_listed(gone) && !is_listed(other) && !page.contains("preserve your"), "{page}");
 }
 
