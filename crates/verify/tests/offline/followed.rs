@@ -252,9 +252,10 @@ fn only_what_was_followed_of_the_very_log_counts() {
     let own =
         serde_json::to_string(&String::from_utf8(world.checkpoint(world.size(), &[])).unwrap());
     let elsewhere = serde_json::to_string(&String::from_utf8(world.checkpoint(3, &[])).unwrap());
-    let own = own.unwrap();
+    // The date of the last sync follows the checkpoint in the same string.
+    let [own, elsewhere] = [own, elsewhere].map(|it| it.unwrap().trim_end_matches('"').to_owned());
     assert!(text.contains(&own));
-    let changed = text.replace(&own, &elsewhere.unwrap());
+    let changed = text.replace(&own, &elsewhere);
     let fault = error(verify(&released, (changed.as_bytes(), None), |_| {}));
     assert!(matches!(fault, StatusError::Follow(FollowError::OtherRoot { .. })), "{fault}");
 }
