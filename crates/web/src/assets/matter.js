@@ -116,7 +116,12 @@ async function send(form, submitter) {
 async function refresh(url, isSigned) {
   const number = ++loads;
   for (let polls = 0; polls < POLLS_MAX; polls++) {
-    const page = await load(url);
+    let page = await load(url);
+    // One failed request must not cost the officer the confirmation of what they signed.
+    if (page === null) {
+      await new Promise((resume) => setTimeout(resume, POLL_MS));
+      page = await load(url);
+    }
     if (number !== loads) return;
     const state = page && find(page, "[data-matter]")?.dataset.state;
     if (!page || !state) return location.assign(url);
