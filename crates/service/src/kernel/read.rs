@@ -232,9 +232,18 @@ impl Kernel {
                     let under = under.unwrap_or(submission);
                     let key = match keys.entry(under) {
                         Entry::Occupied(known) => known.into_mut(),
-                        Entry::Vacant(new) => new.insert(self.vault.existing_key(under).await?),
+                        Entry::Vacant(new) => {
+                            new.insert(match self.vault.existing_key(under).await {
+                                // An erasure destroys the key before it deletes the rows.
+                                Err(attestry_vault::KeysError::Destroyed { .. }) => None,
+                                key => Some(key?),
+                            })
+                        }
                     };
-                    Some((open_payload(key, under, &digest, &body)?.to_vec(), true))
+                    key.as_ref()
+                        .map(|key| open_payload(key, under, &digest, &body))
+                        .transpose()?
+                        .map(|bytes| (bytes.to_vec(), true))
                 }
             });
         }
