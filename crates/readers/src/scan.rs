@@ -157,6 +157,14 @@ pub trait Sink<'s> {
     /// Adds what a page has besides its text to the transcript, if one is made.
     fn transcribe_markup(&mut self, html: &str);
 
+    /// How many bytes the transcript's body has so far.
+    fn transcribed(&mut self) -> usize {
+        0
+    }
+
+    /// Notes a file in another, whose text has been transcribed from `start` on.
+    fn enclosed(&mut self, _site: &Site, _bytes: &[u8], _start: usize) {}
+
     fn is_viewing(&self) -> bool;
 
     /// Notes a link: where it points to is searched, and not followed.

@@ -195,6 +195,10 @@ impl Gathering {
         }
     }
 
+    pub(crate) const fn transcript(&mut self) -> Option<&mut Transcript> {
+        self.transcript.as_mut()
+    }
+
     pub(crate) fn into_transcript(self) -> Option<Transcript> {
         self.transcript
     }

@@ -85,4 +85,4 @@ pub use scan::Scanner;
 #[doc(hidden)]
 pub use sheets::{Sheet, SheetRow, SheetsError};
 pub use show::pixels_of;
-pub use transcript::Transcript;
+pub use transcript::{Enclosure, Transcript};

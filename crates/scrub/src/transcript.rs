@@ -1,5 +1,9 @@
 //! All the text that a scan reads in a file, for callers that index it.
 
+use std::ops::Range;
+
+use sha2::{Digest as _, Sha256};
+
 use crate::block::Block;
 use crate::finding::Channel;
 use crate::gather::{Gathering, is_read};
@@ -15,6 +19,24 @@ pub struct Transcript {
     pub rest: String,
     /// Whether a part could not be read, or there was no room for it.
     pub is_partial: bool,
+    /// The first [`Enclosure::MAX`] files in it.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub enclosures: Vec<Enclosure>,
+}
+
+/// A file in another, such as an e-mail's attachment.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Enclosure {
+    pub name: String,
+    pub sha256: [u8; 32],
+    /// Where its text is in the transcript's body.
+    pub body: Range<usize>,
+}
+
+impl Enclosure {
+    pub const MAX: usize = 32;
 }
 
 impl Transcript {
@@ -42,8 +64,28 @@ impl Transcript {
         }
     }
 
+    /// Lists a file whose text begins at `start`, unless it is only a picture or another part of a document.
+    pub(crate) fn enclose(&mut self, name: &str, bytes: &[u8], start: usize) {
+        let body = start..self.body.len();
+        let is_part = !attestry_task::paths::file_name(name).contains('.')
+            || body.is_empty() && name.contains('/');
+        if !is_part && !bytes.is_empty() && self.enclosures.len() < Enclosure::MAX {
+            self.enclosures.push(Enclosure {
+                name: name.to_owned(),
+                sha256: Sha256::digest(bytes).into(),
+                body,
+            });
+        }
+    }
+
     pub(crate) fn append(&mut self, more: &Self, bytes_max: usize) {
+        let start = self.body.len();
         self.write(&more.body, bytes_max);
+        for enclosure in more.enclosures.iter().take(Enclosure::MAX - self.enclosures.len()) {
+            let moved = |at: usize| (start + at).min(self.body.len());
+            let body = moved(enclosure.body.start)..moved(enclosure.body.end);
+            self.enclosures.push(Enclosure { body, ..enclosure.clone() });
+        }
         self.is_partial |= !push(&mut self.rest, &more.rest, bytes_max) || more.is_partial;
     }
 }

@@ -93,6 +93,7 @@ impl ReadRequest {
 
 fn fits(transcript: &Transcript, bytes_max: usize) -> bool {
     transcript.body.len().max(transcript.rest.len()) <= bytes_max
+        && transcript.enclosures.len() <= attestry_scrub::Enclosure::MAX
 }
 
 impl Workers {

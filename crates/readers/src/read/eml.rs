@@ -28,6 +28,7 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, bytes: &[u8]) {
 
 fn parts(scan: &mut Scan<'_>, site: &Site, message: &Message<'_>, nested: u32) {
     for (at, part) in message.parts.iter().enumerate() {
+        let start = scan.transcribed();
         let mut block = Block::new(&format!("part {at}"));
         if at == 0 {
             header_fields(scan, site, &mut block, None, message);
@@ -58,6 +59,9 @@ fn parts(scan: &mut Scan<'_>, site: &Site, message: &Message<'_>, nested: u32) {
             PartType::Multipart(_) => {}
         }
         scan.block(site, &block);
+        if part.is_text() {
+            scan.enclosed(&site.inner(&name), part.contents(), start);
+        }
     }
 }
 

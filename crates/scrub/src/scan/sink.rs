@@ -118,7 +118,9 @@ impl<'s> Sink<'s> for Scan<'s> {
         }
         self.file_name(site);
         if !self.view_file(site, kind, bytes) {
+            let start = self.transcribed();
             read::file(self, site, kind, bytes);
+            self.enclosed(site, bytes, start);
         }
     }
 
@@ -347,6 +349,24 @@ impl<'s> Sink<'s> for Scan<'s> {
     fn transcribe(&mut self, text: &str) {
         if let Some(shown) = &mut self.shown {
             shown.transcribe(text);
+        }
+    }
+
+    fn transcribed(&mut self) -> usize {
+        self.shown
+            .as_mut()
+            .and_then(crate::gather::Gathering::transcript)
+            .map_or(0, |it| it.body.len())
+    }
+
+    fn enclosed(&mut self, site: &Site, bytes: &[u8], start: usize) {
+        if let Some(transcript) = self
+            .shown
+            .as_mut()
+            .and_then(crate::gather::Gathering::transcript)
+            .filter(|_| site.depth > 1)
+        {
+            transcript.enclose(site.name(), bytes, start);
         }
     }
 

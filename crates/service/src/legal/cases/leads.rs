@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use attestry_api::legal::matters::{DocumentRole, Lead};
+use attestry_api::legal::matters::{DocumentInfo, DocumentRole, Lead};
 use attestry_drafting::organizations::keys;
 use attestry_proof::{
     hash::Hash,
     payload::access::{AccessAct, AccessObject},
 };
-use attestry_scrub::Transcript;
+use attestry_scrub::{Enclosure, Transcript};
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
@@ -78,6 +78,8 @@ struct Query {
     lead: Lead,
     looked_for: LookedFor,
     example: Option<Sketch>,
+    /// Whether the officer is told of it only if it finds something.
+    is_incidental: bool,
 }
 
 impl Query {
@@ -96,7 +98,44 @@ impl Query {
             lead,
             looked_for: LookedFor { words: Some(words), ..within.clone() },
             example: None,
+            is_incidental: false,
         })
+    }
+
+    /// The searches for copies of a document and of the files in it. A letter counts too, because its last pages may be exhibits.
+    fn for_copies(
+        within: &LookedFor,
+        document: &DocumentInfo,
+        file: Hash,
+        text: &Transcript,
+    ) -> Vec<Self> {
+        let query = |name: String, file: Hash, body: &str, is_incidental: bool| {
+            let example = Sketch::for_search(body);
+            let lead = Lead {
+                name,
+                is_sample: true,
+                is_exact_only: example.marks().is_empty(),
+                ..Lead::default()
+            };
+            Self {
+                lead,
+                looked_for: LookedFor { file: Some(file), ..within.clone() },
+                example: Some(example),
+                is_incidental,
+            }
+        };
+        let enclosed = text.enclosures.iter().map(|it| {
+            let name = format!("{}/{}", document.name, super::attach::harmless(&it.name));
+            query(name, Hash(it.sha256), text.body.get(it.body.clone()).unwrap_or_default(), false)
+        });
+        enclosed
+            .chain([query(
+                document.name.clone(),
+                file,
+                &text.body,
+                document.role == Some(DocumentRole::Letter),
+            )])
+            .collect()
     }
 }
 
@@ -149,22 +188,11 @@ impl LegalService {
                 is_whole &= is_examined && read.len() >= text.body.len();
                 mentions.extend(more);
             }
-            if document.role != Some(DocumentRole::Letter) {
-                let example = tokio::task::spawn_blocking(move || Sketch::for_search(&text.body))
-                    .await
-                    .map_err(|_| ServiceError::Busy)?;
-                let lead = Lead {
-                    name: document.name.clone(),
-                    is_sample: true,
-                    is_exact_only: example.marks().is_empty(),
-                    ..Lead::default()
-                };
-                samples.push(Query {
-                    lead,
-                    looked_for: LookedFor { file: Some(file), ..within.clone() },
-                    example: Some(example),
-                });
-            }
+            is_whole &= text.enclosures.len() < Enclosure::MAX;
+            let (within, copy) = (within.clone(), document.clone());
+            let more =
+                tokio::task::spawn_blocking(move || Query::for_copies(&within, &copy, file, &text));
+            samples.extend(more.await.map_err(|_| ServiceError::Busy)?);
             found.unreadable.extend((!is_whole).then_some(document.name));
         }
 
@@ -227,7 +255,7 @@ impl LegalService {
         found: &mut Leads,
         stated: &Stated,
     ) -> Result<(), Rejection> {
-        let Query { mut lead, mut looked_for, example } = query;
+        let Query { mut lead, mut looked_for, example, is_incidental } = query;
         loop {
             let answer =
                 self.search_content(officer, &looked_for, example.as_ref(), stated).await?;
@@ -236,7 +264,9 @@ impl LegalService {
             lead.has_more = next.is_some();
             found.merge(answer);
             if !lead.has_more || next == looked_for.after || lead.submissions.len() >= RESULTS_MAX {
-                found.leads.push(lead);
+                found
+                    .leads
+                    .extend((!is_incidental || !lead.submissions.is_empty()).then_some(lead));
                 return Ok(());
             }
             looked_for.after = next;
