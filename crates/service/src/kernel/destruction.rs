@@ -158,6 +158,16 @@ impl Destroyer<'_> {
         Ok(drafts)
     }
 
+    /// As [`Self::is_held`], for many submissions.
+    pub(crate) async fn is_any_held(self, ids: &[Uuid]) -> Result<bool, ServiceError> {
+        for id in ids {
+            if is_own_id(*id) && self.is_held(*id).await? {
+                return Ok(true);
+            }
+        }
+        Ok(!self.ledger.legal().holds_among(ids).await?.is_empty())
+    }
+
     /// Whether a legal hold covers a submission or a portal draft's files; for a person, whether one covers their
     /// work, names them as a custodian or was placed by them.
     pub(crate) async fn is_held(self, id: Uuid) -> Result<bool, ServiceError> {

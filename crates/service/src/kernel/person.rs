@@ -1,6 +1,8 @@
 //! Whether two keys belong to one person, across programs and spellings of a mailbox.
 
-use attestry_proof::hash::Hash;
+use std::collections::{BTreeSet, HashSet};
+
+use attestry_proof::{hash::Hash, key::Thumbprint};
 use attestry_store::ledger::{KeyRecord, Role, SubmissionRecord};
 use attestry_vault::{KeysError, VaultError, open_payload};
 use serde::{Deserialize, de::DeserializeOwned};
@@ -52,6 +54,23 @@ pub(crate) fn is_domain(domain: &str) -> bool {
     })
 }
 
+/// Most people whose profiles are read one by one.
+const SINGLE_READS_MAX: usize = 16;
+
+#[derive(Deserialize)]
+struct Address {
+    email: String,
+}
+
+/// Whether two keys belong to one person by their records.
+fn are_linked(first: &KeyRecord, second: &KeyRecord) -> bool {
+    let (one, other) = (first.key.thumbprint(), second.key.thumbprint());
+    one == other
+        || first.person.is_some() && first.person == second.person
+        || first.replaces == Some(other)
+        || second.replaces == Some(one)
+}
+
 impl Kernel {
     /// Decrypts the stored profile of a person or a program.
     pub(crate) async fn open_profile<T: DeserializeOwned>(
@@ -73,7 +92,15 @@ impl Kernel {
     ) -> Result<Option<T>, ServiceError> {
         let record = self.ledger.people().person(person).await?;
         let Some(sealed) = record.and_then(|record| record.profile) else { return Ok(None) };
-        match self.open_profile(person, &sealed).await {
+        self.unless_erased(person, &sealed).await
+    }
+
+    async fn unless_erased<T: DeserializeOwned>(
+        &self,
+        person: Uuid,
+        sealed: &[u8],
+    ) -> Result<Option<T>, ServiceError> {
+        match self.open_profile(person, sealed).await {
             // The key is destroyed before the row is deleted.
             Err(ServiceError::Vault(VaultError::Keys(KeysError::Destroyed { .. }))) => Ok(None),
             profile => profile.map(Some),
@@ -82,10 +109,6 @@ impl Kernel {
 
     /// The mailbox of a key's holder, if it is known.
     pub(crate) async fn mailbox_of(&self, key: &KeyRecord) -> Result<Option<String>, ServiceError> {
-        #[derive(Deserialize)]
-        struct Address {
-            email: String,
-        }
         let Some(person) = key.person else { return Ok(None) };
         Ok(self.profile_of::<Address>(person).await?.map(|address| stored_mailbox(&address.email)))
     }
@@ -109,12 +132,41 @@ impl Kernel {
         first: &KeyRecord,
         second: &KeyRecord,
     ) -> Result<bool, ServiceError> {
-        let (one, other) = (first.key.thumbprint(), second.key.thumbprint());
-        Ok(one == other
-            || first.person.is_some() && first.person == second.person
-            || first.replaces == Some(other)
-            || second.replaces == Some(one)
-            || self.share_mailbox(first, second).await?)
+        Ok(are_linked(first, second) || self.share_mailbox(first, second).await?)
+    }
+
+    /// As [`Self::is_same_person`], with any of many keys.
+    pub(crate) async fn is_among(
+        &self,
+        key: &KeyRecord,
+        others: HashSet<Thumbprint>,
+    ) -> Result<bool, ServiceError> {
+        let (mut people, mut programs) = (BTreeSet::new(), BTreeSet::new());
+        for other in others {
+            let other = self.key(other).await?;
+            if are_linked(key, &other) {
+                return Ok(true);
+            }
+            people.extend(other.person);
+            programs.insert(other.program.clone());
+        }
+        let Some(own) = self.mailbox_of(key).await? else { return Ok(false) };
+        let mut addresses: Vec<Address> = Vec::new();
+        if let Some(directory) = self.ledger.directory().filter(|_| people.len() > SINGLE_READS_MAX)
+        {
+            self.vault.remember_keys(&people).await?;
+            for program in &programs {
+                for person in directory.persons(program).await? {
+                    if people.remove(&person.id) {
+                        addresses.extend(self.unless_erased(person.id, &person.profile).await?);
+                    }
+                }
+            }
+        }
+        for person in people {
+            addresses.extend(self.profile_of(person).await?);
+        }
+        Ok(addresses.iter().any(|it| stored_mailbox(&it.email) == own))
     }
 
     /// Whether two keys are known to belong to different people. An unknown holder could be anyone.

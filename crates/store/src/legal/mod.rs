@@ -220,6 +220,21 @@ pub trait Legal: Send + Sync {
     /// What stands against a submission now.
     fn matters_on(&self, submission: Uuid) -> BoxFuture<'_, Result<MattersOn, StoreError>>;
 
+    /// How many holds in force cover each of these submissions. Those without one are left out.
+    fn holds_among<'a>(
+        &'a self,
+        submissions: &'a [Uuid],
+    ) -> BoxFuture<'a, Result<std::collections::HashMap<Uuid, u32>, StoreError>> {
+        Box::pin(async move {
+            let mut held = std::collections::HashMap::new();
+            for id in submissions {
+                held.insert(*id, self.matters_on(*id).await?.holds);
+            }
+            held.retain(|_, holds| *holds > 0);
+            Ok(held)
+        })
+    }
+
     /// Whether a hold is on the holder of a key as a contractor, or on anything that the key submitted.
     fn is_holder_held(&self, key: Thumbprint) -> BoxFuture<'_, Result<bool, StoreError>>;
 

@@ -71,12 +71,14 @@ impl LegalService {
         {
             *covering.entry(id.0).or_default() += 1;
         }
-        for (submission, own) in covering {
-            if holds.is_empty()
-                || self.kernel.ledger.legal().matters_on(submission).await?.holds > own
-            {
-                return Ok(Vec::new());
-            }
+        let all = self
+            .kernel
+            .ledger
+            .legal()
+            .holds_among(&Vec::from_iter(covering.keys().copied()))
+            .await?;
+        if all.iter().any(|(submission, count)| *count > covering[submission]) {
+            return Ok(Vec::new());
         }
         Ok(holds)
     }

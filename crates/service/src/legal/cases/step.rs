@@ -378,12 +378,12 @@ impl LegalService {
         is_restoring: bool,
     ) -> Result<bool, ServiceError> {
         let mut by_program: BTreeMap<String, BTreeSet<Uuid>> = BTreeMap::new();
-        for record in self
-            .kernel
-            .records_of(&Vec::from_iter(concerned.iter().map(|it| it.submission)))
-            .await?
-        {
-            if record.held || (!is_restoring && self.kernel.destroyer().is_held(record.id).await?) {
+        let ids = Vec::from_iter(concerned.iter().map(|it| it.submission));
+        if !is_restoring && self.kernel.destroyer().is_any_held(&ids).await? {
+            return Ok(true);
+        }
+        for record in self.kernel.records_of(&ids).await? {
+            if record.held {
                 return Ok(true);
             }
             if !is_restoring {
@@ -444,12 +444,7 @@ impl LegalService {
     ) -> Result<bool, ServiceError> {
         let owners: HashSet<_> =
             self.kernel.records_of(submissions).await?.iter().map(|it| it.owner).collect();
-        for owner in owners {
-            if self.kernel.is_same_person(key, &*self.kernel.key(owner).await?).await? {
-                return Ok(true);
-            }
-        }
-        Ok(false)
+        self.kernel.is_among(key, owners).await
     }
 
     /// Whether a key's holder submitted what a notice names, as long as no officer has listed its content.

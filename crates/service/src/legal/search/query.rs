@@ -204,10 +204,11 @@ impl LegalService {
         for program in &programs {
             people.extend(self.identity.people(program).await?);
         }
+        let address = query.contains('@').then(|| mailbox(query));
         people.retain(|Person { details, .. }| {
             let name = words(&details.name);
             sought.iter().all(|word| name.contains(word))
-                || mailbox(&details.email) == mailbox(query)
+                || address.as_ref().is_some_and(|it| *it == mailbox(&details.email))
                 || details.external_id.as_deref().is_some_and(|id| id.eq_ignore_ascii_case(query))
         });
         Ok(people)

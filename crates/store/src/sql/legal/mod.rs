@@ -276,6 +276,23 @@ impl Legal for SqlLedger {
         .boxed()
     }
 
+    fn holds_among<'a>(
+        &'a self,
+        submissions: &'a [Uuid],
+    ) -> BoxFuture<'a, Result<std::collections::HashMap<Uuid, u32>, StoreError>> {
+        async move {
+            let connection = &mut *self.readers.acquire().await?;
+            let found =
+                facts::matters_on(connection, submissions.iter().copied().collect()).await?;
+            Ok(found
+                .into_iter()
+                .map(|(id, it)| (id, it.holds))
+                .filter(|(_, holds)| *holds > 0)
+                .collect())
+        }
+        .boxed()
+    }
+
     fn matters_on(&self, submission: Uuid) -> BoxFuture<'_, Result<MattersOn, StoreError>> {
         async move {
             let connection = &mut *self.readers.acquire().await?;

@@ -73,15 +73,11 @@ impl Matter {
         let holds = app.service.holds_in_case(key, told.record.id).await?;
 
         // `SubmissionRecord::held` leaves out holds that only preserve.
-        let mut held = Vec::new();
-        for id in &ids {
-            let matters =
-                app.service.ledger().legal().matters_on(*id).await.map_err(ServiceError::from)?;
-            held.extend((matters.holds > 0).then_some(*id));
-        }
+        let held =
+            app.service.ledger().legal().holds_among(&ids).await.map_err(ServiceError::from)?;
         let free = records
             .iter()
-            .filter(|it| !held.contains(&it.id) && !it.ordered)
+            .filter(|it| !held.contains_key(&it.id) && !it.ordered)
             .map(|it| it.id.to_string());
         let free: Vec<String> = free.filter(|_| ids.len() == told.concerned.len()).collect();
         let mut statuses = HashMap::new();
@@ -95,7 +91,8 @@ impl Matter {
                 name: names.of(it.submission),
                 files: it.files.as_ref().map(Vec::len),
                 state,
-                is_also_held: held.contains(&it.submission) && state.is_some_and(|it| it != "held"),
+                is_also_held: held.contains_key(&it.submission)
+                    && state.is_some_and(|it| it != "held"),
             }
         });
         let holds = holds.into_iter().map(|hold| {
