@@ -506,3 +506,109 @@ async fn a_release_names_its_tasks_by_their_prompts_while_they_may_be_read() {
     assert!(!page(server, &scene.consumer, "/releases/1.0").await.contains("Price the"));
     fsck(scene.server).await;
 }
+
+#[tokio::test]
+async fn exhibits_in_a_letter_are_searched_as_samples() {
+    let scene = Scene::new().await;
+    let (server, officer) = (&scene.server, &scene.first);
+    let original = "Our tariff for chilled salmon from the northern depots rises by nine percent in March, while the rebate for empty return loads ends";
+    let copied = work(server, &scene.owner, "Corvane", Value::Null, original).await;
+    while server.service.follow_log().await.unwrap() || server.service.read_texts().await.unwrap() {
+    }
+    let mail = format!(
+        "From: v@example.org\r\nTo: l@example.org\r\nSubject: Our tariff\r\nMIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n\
+         --b\r\nContent-Type: text/plain\r\n\r\nSee the exhibit.\r\n\
+         --b\r\nContent-Type: text/plain\r\nContent-Disposition: attachment; filename=exhibit.txt\r\n\r\n{original}\r\n--b--\r\n"
+    );
+    let appended =
+        pdf_of(&["Dear Sirs, we enclose what was taken.", &original[..59], &original[59..]]);
+    for (name, bytes, lead) in [
+        ("letter.eml", mail.as_bytes(), "letter.eml/exhibit.txt"),
+        ("letter.pdf", &appended, "letter.pdf"),
+    ] {
+        let case = open(server, officer, "trade-secret").await;
+        attach(server, officer, case, "letter", name, bytes).await.status(201);
+        let found = server
+            .post(format!("/api/v1/cases/{case}/matches"))
+            .json(&json!({}))
+            .by(officer)
+            .send()
+            .await
+            .status(200)
+            .json();
+        let is_found = |it: &Value| it["name"] == lead && it["submissions"] == json!([copied.id]);
+        assert!(found["leads"].as_array().unwrap().iter().any(is_found), "{}", found["leads"]);
+    }
+}
+
+#[tokio::test]
+async fn a_claim_that_was_not_upheld_learns_no_recipient_or_model() {
+    let taken = Taken::new().await;
+    let (server, officer, lab) = (taken.server(), &taken.officers.first, &taken.lab);
+    server.send(&used(server, lab, &taken.release, "run-1", &[]), lab).await.status(201);
+    let case = open(server, officer, "trade-secret").await;
+    let list = server.case_list(officer, case, &[taken.works[0].id.to_string()]).await;
+    for step in [
+        Step::new("triaged", "content-identified").concerns(list),
+        Step::new("quarantined", "content-locked"),
+    ] {
+        server.step(officer, case, &step).await;
+    }
+    for reader in ["legal", "claimant"] {
+        let request = json!({ "of": { "case": case }, "reader": reader });
+        let package = server
+            .post("/api/v1/packs?purpose=case")
+            .json(&request)
+            .by(officer)
+            .send()
+            .await
+            .status(200)
+            .body;
+        let files = unzipped(&package);
+        let nested = files
+            .iter()
+            .filter(|(path, _)| path.ends_with(".zip"))
+            .flat_map(|(_, zip)| unzipped(zip));
+        let text = String::from_iter(nested.chain(files.clone()).map(|(path, bytes)| {
+            if path.ends_with(".pdf") {
+                text_of(&bytes)
+            } else {
+                String::from_utf8_lossy(&bytes).into_owned()
+            }
+        }));
+        for secret in ["Finch 2", "Name of lab@"] {
+            assert_eq!(text.contains(secret), reader == "legal", "{secret} for {reader}");
+        }
+        assert_eq!(text.contains("The claim has not been upheld"), reader == "claimant");
+    }
+}
+
+#[tokio::test]
+async fn a_case_opens_between_the_destruction_of_a_key_and_the_deletion_of_its_rows() {
+    let taken = Taken::new().await;
+    let (server, officer, id) = (taken.server(), &taken.officers.first, taken.works[0].id);
+    let case = open(server, officer, "trade-secret").await;
+    uphold(&taken.officers, case, &[id.to_string()]).await;
+    server.settle().await;
+    server.service.vault().destroy_unrecorded_keys(&[id]).await.unwrap();
+    says(&page(server, officer, &format!("/cases/{case}")).await, &["Received it in a release"]);
+}
+
+#[tokio::test]
+async fn an_officer_is_not_told_of_a_similar_case_in_another_office() {
+    let scene = Scene::new().await;
+    let (server, officer) = (&scene.server, &scene.first);
+    let operator = server.person_in("operations", &["legal"], "ops@example.org").await;
+    let id = Work::attested(server, &scene.owner).await.id;
+    let mut cases = Vec::new();
+    for by in [officer, officer, &operator] {
+        let case = open(server, by, "trade-secret").await;
+        let list = server.case_list(by, case, &[id.to_string()]).await;
+        server.step(by, case, &Step::new("triaged", "content-identified").concerns(list)).await;
+        cases.push(case);
+    }
+    assert_eq!(
+        server.case(officer, cases[0]).await["alike"],
+        json!([{ "case": cases[1], "by": ["submission"] }])
+    );
+}

@@ -461,7 +461,7 @@ fn exposure(document: &mut Document, found: &Findings) {
     if has_left {
         document.paragraph(&format!(
             "While the service had the content, the log recorded {} of these files by the program's staff, and {} of \
-             their submissions in an audit pack, which may have included the files. The service cannot erase such copies.",
+             their submissions in an audit pack with native files. The service cannot erase such copies.",
             counted(found.downloads, "download"),
             counted(found.exports, "export"),
         ));

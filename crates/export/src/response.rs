@@ -58,7 +58,9 @@ pub struct Response {
     /// Each submission, with how much of it is meant and its status.
     pub content: Vec<[String; 3]>,
     pub events: Vec<Event>,
-    pub exposure: Vec<Contact>,
+    /// `None` if it is withheld.
+    pub exposure: Option<Vec<Contact>>,
+    pub is_upheld: bool,
     pub has_lost_records: bool,
     /// Each file of the package, and what it is.
     pub files: Vec<[String; 2]>,
@@ -135,7 +137,7 @@ impl Response {
                            Export the version for the claimant instead.";
             document.framed(Color::ALERT, &[warning]);
         }
-        document.section("Affected content");
+        document.section(if self.is_upheld { "Affected content" } else { "Content examined" });
         document.paragraph("Legal officers identified these submissions. This package does not assert that the service has no other relevant content.");
         let rows = self.content.iter().map(|[id, extent, status]| {
             [Cell::digest(id), Cell::text(extent), Cell::strong(status)]
@@ -183,6 +185,7 @@ impl Response {
     }
 
     fn exposure(&self, document: &mut Document) {
+        let Some(exposure) = &self.exposure else { return };
         document.section("Exposure");
         document.paragraph(
             "The service logs each access and download, except the contractor's own. Runs, models and deletions are what recipients \
@@ -193,7 +196,7 @@ impl Response {
                 "*The log was restored from a backup,* so later accesses and uses may be missing.",
             );
         }
-        let rows = self.exposure.iter().map(|it| {
+        let rows = exposure.iter().map(|it| {
             let when = match it.period {
                 None => "Not on record".to_owned(),
                 Some((first, last)) if first == last => utc(first),
@@ -236,7 +239,7 @@ impl Response {
             "not_after",
             "deletion",
         ])?;
-        for contact in &self.exposure {
+        for contact in self.exposure.iter().flatten() {
             let (first, last) = contact
                 .period
                 .map(|(first, last)| (first.to_string(), last.to_string()))

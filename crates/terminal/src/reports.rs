@@ -32,7 +32,9 @@ pub fn print_lineage(lineage: &LineageInfo, output: &Output) {
         output.line(format_args!("  → {}", describe_release(release)));
         for arrival in arrivals {
             let (key, index) = (&arrival.key, arrival.index);
-            output.line(format_args!("      received and verified by {key}, entry {index}"));
+            output.line(format_args!(
+                "      received and verified by the holder of {key}, entry {index}"
+            ));
         }
         for used in lineage.uses.iter().filter(|used| used.release == *release) {
             output.line(format_args!("      → {}", describe_use(used)));
@@ -48,5 +50,9 @@ pub fn describe_release(release: &ReleaseName) -> String {
 /// A usage record on one line.
 pub fn describe_use(used: &UseInfo) -> String {
     let UseInfo { run, kind, model, used_at, key, index, .. } = used;
-    format!("run {}: {kind} of {}, {used_at}, by {key}, entry {index}", plain(run), plain(model))
+    format!(
+        "run {}: {kind} of {}, {used_at}, by the holder of {key}, entry {index}",
+        plain(run),
+        plain(model)
+    )
 }

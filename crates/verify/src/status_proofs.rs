@@ -244,7 +244,8 @@ impl StatusProofReport {
         }
         let purposes = Vec::from_iter(self.purposes.iter().map(|it| it.as_str())).join(", ");
         let status = match self.status {
-            None => "had never been cleared".to_owned(),
+            None => "had never been cleared or released (the log does not publish whether such work is in quarantine)".to_owned(),
+Some(SubmissionStatus::Uncleared) => "was not cleared for any use (this status does not say why, or whether its files are still stored)".to_owned(),
             Some(SubmissionStatus::Cleared) => format!("was cleared for {purposes}"),
             Some(status) => format!("was {status}"),
         };

@@ -502,7 +502,7 @@ mod tests {
             ("reader", "crashed out-of-memory out-of-time answer-too-large invalid-answer"),
             ("view-from", "reviewer second-pass"),
             ("activity", "received second-reader previewed downloaded read"),
-            ("activity", "trained exported evaluated opened"),
+            ("activity", "trained exported exported-records evaluated opened"),
             ("deleted", "not-requested paused outstanding confirmed remains"),
             ("document", "letter sample internal"),
         ] {

@@ -287,7 +287,7 @@ fn told(CaseShown { details, paused_deadlines, .. }: &CaseShown) -> String {
     }
     let mut quote = |what: String, written: &str| {
         line(format_args!("  {what}:\n"));
-        for part in written.lines() {
+        for part in readable(written).lines() {
             // What strangers wrote shall not steer the terminal.
             line(format_args!("    {}", plain(part)));
         }
@@ -341,6 +341,28 @@ fn times_of(details: &CaseDetails, paused: &[String]) -> Vec<String> {
     });
     lines.extend(longer);
     lines
+}
+
+/// A notice or an answer with one line for each field. Anything else is returned as it is.
+fn readable(written: &str) -> String {
+    #[derive(serde::Deserialize)]
+    struct Form {
+        #[serde(default)]
+        text: String,
+        fields: std::collections::BTreeMap<String, String>,
+        #[serde(default)]
+        files: Vec<String>,
+    }
+    let Ok(Form { text, fields, files }) = serde_json::from_str(written) else {
+        return written.to_owned();
+    };
+    let fields = fields.iter().map(|(name, value)| format!("{name}: {value}"));
+    let lines = Some(text)
+        .filter(|it| !it.is_empty())
+        .into_iter()
+        .chain(fields)
+        .chain(files.iter().map(|it| format!("file: {it}")));
+    Vec::from_iter(lines).join("\n")
 }
 
 /// Who has copies, and how far they are, a line each.

@@ -345,6 +345,28 @@ impl World {
         let kept = drafts.iter().filter(|at| self.facts.drafts[**at].is_stored);
         assert_eq!(certificate.drafts_not_erased, kept.count());
 
+        let request = serde_json::json!({ "of": { "case": case.id }, "reader": "claimant" });
+        let package = server
+            .post("/api/v1/packs?purpose=case")
+            .json(&request)
+            .by(officer)
+            .send()
+            .await
+            .status(200)
+            .body;
+        let files = crate::api::matters::unzipped(&package);
+        let exposure = String::from_utf8_lossy(&files["matter/exposure.csv"]);
+        assert_eq!(
+            exposure.contains("Received it in a release"),
+            !certificate.recipients.is_empty(),
+            "{exposure}"
+        );
+        let text = String::from_iter(files.values().map(|bytes| String::from_utf8_lossy(bytes)));
+        assert!(
+            !self.facts.people[seat.person].iter().any(|address| text.contains(address)),
+            "the claimant learns the contractor"
+        );
+
         let letters = self.letters(case.id, "submitter-erased").await;
         assert_eq!(letters.len(), usize::from(self.facts.is_known(seat)));
         for letter in letters {

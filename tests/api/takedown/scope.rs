@@ -204,6 +204,14 @@ async fn a_certificate_names_downloads_exports_and_models_and_counts_a_lab_once(
     server.get(file).by(officer).send().await.status(200);
     let pack = json!({ "of": { "person": officers.owner.thumbprint().to_string() }, "reader": "legal", "natives": true });
     server.post("/api/v1/packs?purpose=legal").json(&pack).by(officer).send().await.status(200);
+    let records_only = json!({ "of": pack["of"], "reader": "legal" });
+    server
+        .post("/api/v1/packs?purpose=legal")
+        .json(&records_only)
+        .by(officer)
+        .send()
+        .await
+        .status(200);
 
     let case = officers.objected(work).await;
     let shown = officers.reaches(case, "propagating").await;

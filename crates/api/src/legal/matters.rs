@@ -121,6 +121,7 @@ pub enum Activity {
     Downloaded,
     Read,
     Previewed,
+    ExportedRecords,
     Opened,
 }
 
@@ -133,7 +134,10 @@ impl Activity {
             Self::Trained => ("trained", "Trained a model on it"),
             Self::Evaluated => ("evaluated", "Evaluated a model on it"),
             Self::SecondReader => ("second-reader", "Received its text as the second reader"),
-            Self::Exported => ("exported", "Exported an audit pack"),
+            Self::Exported => ("exported", "Exported an audit pack with the files"),
+            Self::ExportedRecords => {
+                ("exported-records", "Exported its records, without the files")
+            }
             Self::Downloaded => ("downloaded", "Downloaded files"),
             Self::Read => ("read", "Read files or excerpts"),
             Self::Previewed => ("previewed", "Saw the first line of its prompt"),

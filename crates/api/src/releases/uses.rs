@@ -24,7 +24,7 @@ pub struct ReleaseName {
 pub struct UseInfo {
     /// Position of the statement.
     pub index: u64,
-    /// The consumer's key.
+    /// The consumer's current key. The statement may be signed by one that it replaced.
     pub key: String,
     /// Which release.
     pub release: ReleaseName,
@@ -47,7 +47,7 @@ pub struct UseInfo {
 pub struct ArrivalInfo {
     /// Position of the statement.
     pub index: u64,
-    /// The consumer's key.
+    /// The consumer's current key. The statement may be signed by one that it replaced.
     pub key: String,
 }
 

@@ -32,6 +32,15 @@ pub struct Stated {
     pub session: SessionMethod,
 }
 
+/// How the service's part of an export's note ends if the pack has no native files. The exporter's own words follow a colon.
+pub(crate) const WITHOUT_FILES: &str = "without files";
+
+/// Whether an access was the export of a pack without native files.
+pub(crate) fn is_export_of_records(access: &Access) -> bool {
+    let own_part = access.note.as_ref().and_then(|note| note.as_str().split(':').next());
+    access.act == AccessAct::Export && own_part.is_some_and(|it| it.ends_with(WITHOUT_FILES))
+}
+
 impl Kernel {
     /// Whether the rules let the caller see who read what: those whom it is about do not.
     pub(crate) fn may_read_accesses(&self, caller: &KeyRecord, record: &SubmissionRecord) -> bool {

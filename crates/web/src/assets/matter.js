@@ -164,6 +164,16 @@ main.addEventListener("submit", (event) => {
   else send(form, submitter);
 });
 
+// "Select all" and the rows always agree, so that a row that was unticked is never included.
+main.addEventListener("change", ({ target }) => {
+  if (!(target instanceof HTMLInputElement) || !target.form?.matches("#choose")) return;
+  const boxes = [...target.form.querySelectorAll("input")].filter((it) => it.type === "checkbox");
+  for (const box of boxes) {
+    if (target.name === "all" && box.name === "concerned") box.checked = target.checked;
+    if (target.name === "concerned" && box.name === "all" && !target.checked) box.checked = false;
+  }
+});
+
 // The files of a submission are listed only on request, because that is logged.
 dialog.addEventListener("change", ({ target }) => {
   if (target instanceof HTMLInputElement && target.form && target.matches(".chosen:not(:has(.inset)) [name=partial]:checked")) send(target.form, null);

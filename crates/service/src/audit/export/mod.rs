@@ -50,8 +50,8 @@ pub struct PackRequest {
 impl PackRequest {
     /// What is logged of it: for whom, whether the files go along, and what whoever asked says.
     fn note(&self, pack: &str, said: Option<&Line>) -> Result<Line, ServiceError> {
-        let files = if self.natives { "with" } else { "without" };
-        let mut note = format!("{pack} for {}, {files} files", self.reader.as_str());
+        let files = if self.natives { "with files" } else { crate::kernel::access::WITHOUT_FILES };
+        let mut note = format!("{pack} for {}, {files}", self.reader.as_str());
         if let Some(said) = said {
             note.push_str(": ");
             note.push_str(said.as_str());

@@ -78,7 +78,9 @@ impl AuditService {
         let Matter { response, certificate, documents, reports } = matter;
         let path = |name: &str| format!("{DIRECTORY}{name}");
         archive.add(&path("response.pdf"), &response.to_pdf().map_err(io::Error::other)?)?;
-        archive.add(&path("exposure.csv"), &response.exposure_csv()?)?;
+        if response.exposure.is_some() {
+            archive.add(&path("exposure.csv"), &response.exposure_csv()?)?;
+        }
         if let Some((certificate, findings)) = certificate {
             archive.add(
                 &path("certificate.pdf"),

@@ -26,7 +26,11 @@ use chrono::DateTime;
 use uuid::Uuid;
 
 use super::{super::recipients::RECIPIENTS_MAX, findings::count_copies_taken};
-use crate::{ServiceError, kernel::genesis::timestamp, legal::LegalService};
+use crate::{
+    ServiceError,
+    kernel::{access::is_export_of_records, genesis::timestamp},
+    legal::LegalService,
+};
 
 /// Most submissions in one certificate.
 const SUBMISSIONS_MAX: usize = 1_000;
@@ -273,7 +277,7 @@ impl LegalService {
                     let (scope, index) = (order.scope, entry.index.0);
                     erasures.push(Erasure { scope, erased, index, draft: None });
                 }
-                Payload::Access(access) => {
+                Payload::Access(access) if !is_export_of_records(access.body()) => {
                     opened.push((entry.index.0, access.body().act, access.body().object));
                 }
                 _ => {}

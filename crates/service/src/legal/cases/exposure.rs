@@ -25,6 +25,7 @@ use uuid::Uuid;
 
 use crate::{
     ServiceError,
+    kernel::access::is_export_of_records,
     legal::LegalService,
     releases::{availability::Availability, prompts::previewed},
 };
@@ -217,6 +218,7 @@ impl LegalService {
                 {
                     continue;
                 }
+                _ if is_export_of_records(&access) => Activity::ExportedRecords,
                 (AccessAct::Export, _) => Activity::Exported,
                 (AccessAct::Download, AccessObject::File(_)) => Activity::Downloaded,
                 (AccessAct::View, AccessObject::File(_)) => Activity::Read,

@@ -99,6 +99,7 @@ impl LegalService {
     /// Other cases that name what this one names, or concern what it concerns.
     pub(super) async fn alike(
         &self,
+        caller: &attestry_store::ledger::KeyRecord,
         record: &CaseRecord,
         concerned: &[ConcernedSubmission],
         notice: Option<&Notice>,
@@ -130,8 +131,18 @@ impl LegalService {
             }
         }
         found.remove(&record.id);
-        let alike = found.into_iter().map(|(case, by)| AlikeCase { case, by });
-        Ok(alike.take(ALIKE_MAX).collect())
+        let mut alike = Vec::new();
+        for (case, by) in found {
+            if alike.len() == ALIKE_MAX {
+                break;
+            }
+            match self.case_for(caller, case).await {
+                Ok(_) => alike.push(AlikeCase { case, by }),
+                Err(ServiceError::NotFound { .. }) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(alike)
     }
 }
 

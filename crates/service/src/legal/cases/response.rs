@@ -17,7 +17,7 @@ use attestry_proof::{
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
-use super::{Answer, CaseTold, Notice, certificate::time, rules_of};
+use super::{Answer, CaseTold, Notice, certificate::time, exposure::Exposure, rules_of};
 use crate::{ServiceError, legal::LegalService};
 
 /// Most submissions that get a status proof.
@@ -99,23 +99,27 @@ fn contact(
     })
 }
 
-/// The outcome of a case that has no certificate.
-fn outcome(case: &CaseTold) -> String {
-    let since_reopening = case
+/// The decision in force: the latest since the case was last reopened.
+fn decision(case: &CaseTold) -> Option<CaseState> {
+    let mut since_reopening = case
         .history
         .iter()
         .rev()
         .map(|(state, _)| *state)
         .take_while(|state| *state != CaseState::Reopened);
-    let decision = since_reopening.into_iter().find(|it| {
+    since_reopening.find(|it| {
         matches!(
             it,
             CaseState::Upheld | CaseState::PartlyUpheld | CaseState::Rejected | CaseState::Restored
         )
-    });
+    })
+}
+
+/// The outcome of a case that has no certificate.
+fn outcome(case: &CaseTold) -> String {
     format!(
         "{}. This case has erased nothing, and has no certificate.",
-        decision.map_or("Not decided", name_of)
+        decision(case).map_or("Not decided", name_of)
     )
 }
 
@@ -161,7 +165,14 @@ impl LegalService {
             documents.extend(Hash::from_hex(&attachment.sha256).map(|sha256| (place, sha256)));
         }
 
-        let exposure = Box::pin(self.exposure(id, &case.concerned)).await?;
+        let is_upheld = certificate.is_some()
+            || matches!(decision(&case), Some(CaseState::Upheld | CaseState::PartlyUpheld));
+        let has_exposure = is_upheld || audience == Audience::Counsel;
+        let exposure = if has_exposure {
+            Box::pin(self.exposure(id, &case.concerned)).await?
+        } else {
+            Exposure::default()
+        };
         let mut staff = Vec::new();
         let contacts = self
             .exposure_rows(&exposure)
@@ -193,7 +204,10 @@ impl LegalService {
                 ),
             ]
         }));
-        files.push([path("exposure.csv"), "The exposure table, by submission".to_owned()]);
+        files.extend(
+            has_exposure
+                .then(|| [path("exposure.csv"), "The exposure table, by submission".to_owned()]),
+        );
         files.push([
             path("declaration.pdf"),
             "An unsigned draft under Federal Rule of Evidence 902".to_owned(),
@@ -211,6 +225,10 @@ impl LegalService {
             .chain(
                 always_withheld(audience, has_natives)
                     .into_iter()
+                    .chain((!has_exposure).then_some([
+                        "Who read, received or used the content",
+                        "The claim has not been upheld",
+                    ]))
                     .map(|row| row.map(str::to_owned)),
             )
             .collect();
@@ -238,7 +256,8 @@ impl LegalService {
             checkpoint,
             content: self.content_of(&case, audience).await?,
             events,
-            exposure: contacts,
+            exposure: has_exposure.then_some(contacts),
+            is_upheld,
             has_lost_records: self.may_have_lost_records(&case.concerned).await?,
             files,
             withheld,

@@ -188,7 +188,7 @@ impl LegalService {
         let is_party = self.is_about(caller, &record, &concerned).await?;
         let told = CaseTold {
             extensions: self.extensions_told(&record, rules_of(&policies)?).await?,
-            alike: self.alike(&record, &concerned, notice.as_ref()).await?,
+            alike: self.alike(caller, &record, &concerned, notice.as_ref()).await?,
             uses: self.uses_in_case(caller, case, LeafIndex(u64::MAX)).await?,
             duplicates: self.kernel.ledger.parties().duplicates(case).await?,
             counter_notices: self.counters_told(case).await?,
