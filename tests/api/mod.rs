@@ -49,7 +49,7 @@ mod registration;
 mod release_damage;
 pub mod releases;
 mod replacement;
-mod reports;
+pub mod reports;
 mod reviews;
 mod rotation;
 mod routes;

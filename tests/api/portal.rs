@@ -68,7 +68,10 @@ impl<'a> Portal<'a> {
     }
 
     pub async fn prepare(&self, job: &str, contractor: &str) -> Uuid {
-        let file = content(job);
+        self.prepare_with(job, contractor, content(job)).await
+    }
+
+    pub async fn prepare_with(&self, job: &str, contractor: &str, file: Vec<u8>) -> Uuid {
         let draft = self.post(&request(job, contractor, &file)).await.status(201).json();
         assert_eq!(draft["missing"], json!([Hash::of(&file).to_hex()]));
         let id = draft["id"].as_str().unwrap().parse().unwrap();

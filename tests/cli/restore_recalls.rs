@@ -293,3 +293,62 @@ fn a_lost_release_is_recalled_on_postgresql_too() {
     assert_eq!(purge(&scene, "lab", "lost", &CONFIRM)["confirmed"].as_array().unwrap().len(), 1);
     assert_eq!(ids.map(|id| has(&scene, "lost", &id)), [false; 3]);
 }
+
+#[test]
+fn a_case_that_lost_its_last_steps_discloses_and_erases_only_once_an_officer_confirms() {
+    use crate::api::matters::{text_of, unzipped};
+    let (scene, [whole, partly]) = office();
+    let file = attestry_proof::hash::Hash::of(
+        &fs::read(scene.path(&format!("release/submissions/{partly}/deliverable/work/large.bin")))
+            .unwrap(),
+    );
+    let case = quarantine(&scene, &whole);
+    let attach = |scene: &Scene, role: &str| {
+        scene.run("lena", &["case", "attach", &case, role, &scene.at("letter.txt")]).exits(DONE);
+    };
+    attach(&scene, "--sample");
+    step(
+        &scene,
+        &case,
+        "reviewing",
+        "review-begun",
+        &["--concerns", &whole, "--concerns", &format!("{partly}:{file}")],
+    );
+    step(&scene, &case, "upheld", "erasure-due", &["--because", "It is personal data."]);
+    scene.run("leo", &["case", "approve", &case, "--yes"]).exits(DONE);
+    backup(&scene, &[]);
+    attach(&scene, "--internal");
+    step(&scene, &case, "remediating", "erasure-approved", &[]);
+    reaches(&scene, &case, "propagating");
+    let (scene, _) = after_loss(scene, &[], &SECOND);
+    let package = |name: &str| {
+        scene
+            .run(
+                "lena",
+                &["export", "--case", &case, "--for", "claimant", "--out", &scene.at(name)],
+            )
+            .exits(DONE);
+        unzipped(&fs::read(scene.path(name)).unwrap())
+    };
+    let files = package("before.zip");
+    assert!(!files.keys().any(|path| path.contains("letter.txt") || path.contains("exposure")));
+    crate::api::reports::says(
+        &text_of(&files["matter/response.pdf"]),
+        &["later steps may be missing", "(1 erased)", "Letters and samples (1)"],
+    );
+
+    let erasure = ["case", "step", &case, "remediating", "--reason", "erasure-approved", "--yes"];
+    assert!(scene.run("lena", &erasure).exits(REFUSED).stdout.contains("restored from a backup"));
+    step(&scene, &case, "remediating", "erasure-approved", &["--because", "The decision stands."]);
+    reaches(&scene, &case, "propagating");
+    attach(&scene, "--sample");
+    let files = package("after.zip");
+    assert!(files.contains_key("matter/documents/1-letter.txt"));
+    crate::api::reports::says(
+        &text_of(&files["matter/certificate.pdf"]),
+        &["1 submission and 1 file", "lists was erased"],
+    );
+    fs::write(scene.path("certificate.pdf"), &files["matter/certificate.pdf"]).unwrap();
+    attestry(&["verify", &scene.at("certificate.pdf"), "--trust", &scene.at("lena.pem.log")])
+        .exits(DONE);
+}

@@ -120,6 +120,10 @@ pub struct Findings {
     pub still_readable: Vec<Uuid>,
     /// Stored sources and other versions of erased files.
     pub related_files: usize,
+    /// Portal drafts that have an edited copy.
+    pub drafts_with_copies: usize,
+    /// Portal drafts that could not be compared.
+    pub drafts_not_compared: usize,
     /// Other submissions that have a copy.
     pub copies: usize,
     /// Those of them that are cleared for use.
@@ -431,7 +435,7 @@ impl Certificate {
             items.push(&drafts);
         }
         let related = format!(
-            "*{}* of the same submissions remained that are sources or other versions of the erased \
+            "*{}* of the same submissions remained that are sources, copies or other versions of the erased \
              files. The case does not list them.",
             counted(found.related_files, "further file")
         );
@@ -447,6 +451,16 @@ impl Certificate {
             }
         );
         items.extend((found.copies > 0).then_some(copies.as_str()));
+        let edited = format!(
+            "*{}* had a copy of the erased text in another form or program. Erasing a draft takes another decision.",
+            counted(found.drafts_with_copies, "portal draft")
+        );
+        items.extend((found.drafts_with_copies > 0).then_some(edited.as_str()));
+        let unread = format!(
+            "*{}* could not be checked for edited copies when this was issued.",
+            counted(found.drafts_not_compared, "portal draft")
+        );
+        items.extend((found.drafts_not_compared > 0).then_some(unread.as_str()));
         document.steps(&items);
     }
 }

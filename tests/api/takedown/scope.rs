@@ -452,3 +452,47 @@ async fn an_erasure_that_destroyed_nothing_is_not_certified_and_fsck_names_it() 
     let notes = crate::api::support::fsck_notes(scene.server).await;
     assert!(notes.contains(&case.to_string()) && notes.contains("destroyed 0 of the 1"), "{notes}");
 }
+
+#[tokio::test]
+async fn a_certificate_counts_edited_copies_in_a_draft_and_in_an_amendment() {
+    let (scene, id) = (Scene::new().await, new_id());
+    let server = &scene.server;
+    let text =
+        |words: u32| String::from_iter((0..words).map(|at| format!("clause{} ", at * 7919 % 1009)));
+    let (secret, edited) = (text(600), text(590));
+    let request = [("a.txt", &b"Please write it."[..])];
+    version(&scene, id, [&request, &[("memo.txt", secret.as_bytes())]]).await;
+    let portal = crate::api::portal::Portal::new(server, "portal", &["create"]).await;
+    portal.prepare("unrelated", "owner@example.org").await;
+    portal.prepare_with("copy", "owner@example.org", edited.clone().into()).await;
+    let case = scene.objected_to(&[line(id, secret.as_bytes())]).await;
+    scene.reaches(case, "closed").await;
+    let pack = json!({ "of": { "case": case }, "reader": "legal", "natives": true });
+    server
+        .post("/api/v1/packs?purpose=legal")
+        .json(&pack)
+        .by(&scene.first)
+        .send()
+        .await
+        .status(200);
+    let exposure = server
+        .get(format!("/api/v1/cases/{case}/exposure"))
+        .by(&scene.first)
+        .send()
+        .await
+        .status(200)
+        .json();
+    assert!(!exposure.to_string().contains("exported"), "the file was gone by then: {exposure}");
+
+    version(&scene, id, [&request, &[("again.txt", edited.as_bytes())]]).await;
+    server
+        .get(format!("/api/v1/submissions/{id}/flags?purpose=legal"))
+        .by(&scene.first)
+        .send()
+        .await
+        .status(200);
+    crate::api::reports::says(
+        &certificate(&scene, case).await,
+        &["1 portal draft had a copy", "1 further file of the same"],
+    );
+}

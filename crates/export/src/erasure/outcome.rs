@@ -9,7 +9,7 @@ use crate::{
 };
 
 pub(super) const QUARANTINE_REMAINS: [&str; 3] = [
-    "*The content itself* is still stored, in encrypted form, and is in the operator's backups.",
+    "*The content itself* is still stored, in encrypted form, and is in the operator's backups. Copies in portal drafts, which no release delivers, are not counted here.",
     "*The quarantine can end* if a legal officer reopens the case or accepts a counter-notice. This certificate describes the time at which it was issued.",
     "*Copies outside this service*, such as the contractor's own and those exported for review or legal purposes, are not covered.",
 ];

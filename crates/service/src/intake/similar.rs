@@ -168,6 +168,14 @@ impl IntakeService {
         Ok(bans)
     }
 
+    /// As [`Self::text_bans_on`], for a text that is not in the index.
+    pub(crate) async fn text_bans_on_unindexed(
+        &self,
+        text: &Sketch,
+    ) -> Result<Vec<(Hash, Uuid)>, ServiceError> {
+        self.text_bans_on(&Example::new(keyed(&self.sketch_key().await?, &text.stored()))).await
+    }
+
     /// The banned files that this is a copy of: the fingerprint of each, and the submission it was erased from.
     pub(crate) async fn text_bans_on(
         &self,

@@ -430,6 +430,13 @@ impl Service {
         self.legal.counter_arrival(&case.history, day).map(drop)
     }
 
+    /// Whether an entry that a restore lost may have superseded this one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn precedes_loss(&self, entry: LeafIndex) -> bool {
+        self.legal.precedes_loss(entry)
+    }
+
     /// When the waiting period ends that a step to this state would start now, or on the day on which a counter-notice arrived.
     #[doc(hidden)]
     #[must_use]

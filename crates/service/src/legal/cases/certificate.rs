@@ -14,6 +14,7 @@ use attestry_proof::{
     payload::{
         Payload,
         case::CaseState,
+        erasure::ErasureScope,
         fields::{SubmissionId, Timestamp},
     },
     size::LeafIndex,
@@ -25,7 +26,9 @@ use attestry_store::{
 use chrono::DateTime;
 use uuid::Uuid;
 
-use super::{super::recipients::RECIPIENTS_MAX, findings::count_copies_taken};
+use super::{
+    super::recipients::RECIPIENTS_MAX, findings::count_copies_taken, restored::is_repeated,
+};
 use crate::{
     ServiceError,
     kernel::{access::is_export_of_records, genesis::timestamp},
@@ -261,10 +264,12 @@ impl LegalService {
         (proof, signed): (&mut Proof, &mut HashMap<Hash, bool>),
         findings: &mut Findings,
     ) -> Result<Vec<Erasure>, ServiceError> {
-        let (mut orders, mut erasures, mut opened) = (HashMap::new(), Vec::new(), Vec::new());
+        let (mut orders, mut found, mut opened) = (HashMap::new(), Vec::new(), Vec::new());
         self.kernel
             .visit_payloads(submission, |entry, payload, bytes| match payload {
-                Payload::ErasureOrdered(order) if order.body().case.0 == case => {
+                Payload::ErasureOrdered(order)
+                    if order.body().case.0 == case || is_repeated(order.body()) =>
+                {
                     orders.insert(entry.leaf_hash, (entry.index, bytes, order.body().clone()));
                 }
                 Payload::Erased(erased) => {
@@ -272,10 +277,14 @@ impl LegalService {
                     let Some((at, text, order)) = orders.remove(&erased.order.0) else {
                         return;
                     };
-                    proof.extend([(at, Some(text)), (entry.index, Some(bytes))]);
+                    let entries = [(at, Some(text)), (entry.index, Some(bytes))];
                     signed.extend([(order.decision.0, true), (order.approval.0, false)]);
                     let (scope, index) = (order.scope, entry.index.0);
-                    erasures.push(Erasure { scope, erased, index, draft: None });
+                    found.push((
+                        order.case.0 == case,
+                        Erasure { scope, erased, index, draft: None },
+                        entries,
+                    ));
                 }
                 Payload::Access(access) if !is_export_of_records(access.body()) => {
                     opened.push((entry.index.0, access.body().act, access.body().object));
@@ -283,6 +292,26 @@ impl LegalService {
                 _ => {}
             })
             .await?;
+        // A restore may have carried out the case's erasure already, which leaves nothing to the case's own order.
+        let files_of = |erasure: &Erasure| match &erasure.scope {
+            ErasureScope::Everything => Vec::new(),
+            ErasureScope::Files(files) => files.clone(),
+        };
+        let [own, repeated] = [true, false].map(|is_own| {
+            Vec::from_iter(found.iter().filter(|it| it.0 == is_own).flat_map(|it| files_of(&it.1)))
+        });
+        let mut erasures = Vec::new();
+        for (is_own, erasure, entries) in found {
+            let files = files_of(&erasure);
+            let is_shown = match is_own {
+                true => files.is_empty() || !files.iter().all(|it| repeated.contains(it)),
+                false => files.is_empty() || files.iter().any(|it| own.contains(it)),
+            };
+            if is_shown {
+                proof.extend(entries);
+                erasures.push(erasure);
+            }
+        }
         count_copies_taken(findings, &erasures, &opened);
         Ok(erasures)
     }

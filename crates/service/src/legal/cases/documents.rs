@@ -114,7 +114,7 @@ impl LegalService {
         if let Some((_, same)) = earlier
             .iter()
             .rfind(|(_, it)| it.sha256 == sha256.to_hex())
-            .filter(|(_, it)| it.role == Some(role))
+            .filter(|(record, it)| it.role == Some(role) && !self.precedes_loss(record.index))
         {
             return Ok(same.clone());
         }
@@ -204,6 +204,21 @@ impl LegalService {
             }
         }
         Ok(documents)
+    }
+
+    /// The hashes of the documents that an officer may have made internal in entries that a restore lost.
+    pub(super) async fn documents_to_confirm(
+        &self,
+        case: Uuid,
+    ) -> Result<Vec<String>, ServiceError> {
+        let by_officers =
+            self.attachments(case).await?.into_iter().filter(|(_, it)| it.role.is_some());
+        let latest = BTreeMap::from_iter(by_officers.map(|(record, it)| (it.sha256, record.index)));
+        Ok(latest
+            .into_iter()
+            .filter(|(_, index)| self.precedes_loss(*index))
+            .map(|(sha256, _)| sha256)
+            .collect())
     }
 
     /// Those of a case's answers that the claimant sent.

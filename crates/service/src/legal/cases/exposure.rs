@@ -193,7 +193,7 @@ impl LegalService {
         let id = target.submission;
         let mut files = target.files.clone();
         let mut accesses: Vec<Access> = Vec::new();
-        let mut is_erased = false;
+        let (mut is_erased, mut gone) = (false, BTreeSet::new());
         let statuses = exposure.clearances.entry(id).or_default();
         self.kernel
             .visit_payloads(id, |entry, payload, _| match payload {
@@ -202,8 +202,12 @@ impl LegalService {
                 Payload::ErasureOrdered(order) => match (&order.body().scope, &mut files) {
                     (ErasureScope::Everything, _) => is_erased = true,
                     // A case forgets the hashes of the files that it has erased.
-                    (ErasureScope::Files(erased), Some(files)) if order.body().case.0 == case => {
-                        files.extend(erased.iter().map(|it| it.0))
+                    (ErasureScope::Files(erased), Some(files)) => {
+                        gone.extend(erased.iter().map(|it| it.0));
+                        if order.body().case.0 == case {
+                            files.extend(erased.iter().map(|it| it.0));
+                        }
+                        is_erased |= !files.is_empty() && files.iter().all(|it| gone.contains(it));
                     }
                     _ => {}
                 },

@@ -9,6 +9,7 @@ use attestry_proof::{
         access::{AccessAct, AccessObject},
         consumer::RunKind,
         erasure::ErasureScope,
+        flags::Flag,
     },
     size::LeafIndex,
 };
@@ -16,9 +17,24 @@ use attestry_store::{
     legal::{CaseRecord, ConcernedSubmission},
     releases::uses::UsesOf,
 };
+use attestry_worker::Lane;
+use tokio::time::{Duration, Instant, timeout_at};
 use uuid::Uuid;
 
-use crate::{ServiceError, legal::LegalService};
+use crate::{
+    ServiceError,
+    intake::{
+        sketch::Sketch,
+        texts::{FILE_BYTES_MAX, unless_damaged},
+    },
+    legal::{
+        LegalService,
+        inventory::{ItemKind, ItemRecord},
+    },
+};
+
+/// How long portal drafts are read for one certificate.
+const DRAFTS_WITHIN: Duration = Duration::from_secs(15);
 
 /// Reported uses that are read at once.
 const USES_PAGE: u32 = 200;
@@ -103,9 +119,72 @@ impl LegalService {
                 self.intake.never_held(*submission, files.as_deref().unwrap_or_default()).await?;
             found.never_held.extend(unknown.into_iter().map(|file: Hash| (*submission, file)));
         }
-        found.related_files =
-            BTreeSet::from_iter(self.intake.other_versions(&targets).await?).len();
+        let mut related = BTreeSet::from_iter(self.intake.other_versions(&targets).await?);
+        // An amendment may have put a copy back.
+        for id in targets.iter().filter(|it| it.files.is_some()).map(|it| it.submission) {
+            let mut flagged = self.intake.flagged(id).await?;
+            flagged.retain(|it| {
+                it.flag == Flag::ErasedContent
+                    && targets.iter().any(|of| it.other == Some(of.submission))
+            });
+            if !flagged.is_empty() {
+                let stored = self
+                    .kernel
+                    .vault
+                    .stored(id, &Vec::from_iter(flagged.iter().map(|it| it.sha256)))
+                    .await?;
+                related.extend(stored.into_iter().map(|file| (id, file)));
+            }
+        }
+        found.related_files = related.len();
+        if self.clearance.is_objection(case).await? {
+            Box::pin(self.add_drafts(&targets, found)).await?;
+        }
         self.add_leftovers(case, &targets, found).await
+    }
+
+    /// Adds the portal drafts that have an edited copy of the erased text. A case erases only exact copies there.
+    async fn add_drafts(
+        &self,
+        targets: &[ConcernedSubmission],
+        found: &mut Findings,
+    ) -> Result<(), ServiceError> {
+        let until = Instant::now() + DRAFTS_WITHIN;
+        for record in self.item_records().await?.into_iter().filter(|it| it.kind == ItemKind::Draft)
+        {
+            let id = record.vault_id;
+            let compared = match timeout_at(until, self.has_erased_text(record, targets)).await {
+                Ok(compared) => unless_damaged(id, compared)?,
+                Err(_) => None,
+            };
+            found.drafts_not_compared += usize::from(compared.is_none());
+            found.drafts_with_copies += usize::from(
+                compared == Some(true)
+                    && !self.is_pending(|order| order.target.submission == id).await?,
+            );
+        }
+        Ok(())
+    }
+
+    async fn has_erased_text(
+        &self,
+        draft: ItemRecord,
+        targets: &[ConcernedSubmission],
+    ) -> Result<bool, ServiceError> {
+        // A claimant's link can ask for a certificate.
+        let (id, reader) = (draft.vault_id, self.intake.text_reader(Lane::Anonymous)?);
+        for file in self.open_item(draft).await?.files.iter().filter(|it| it.size <= FILE_BYTES_MAX)
+        {
+            let sketch = self
+                .intake
+                .with_transcript(id, file, &reader, |text| Sketch::of(&text.body))
+                .await?;
+            let bans = self.intake.text_bans_on_unindexed(&sketch).await?;
+            if bans.iter().any(|(_, from)| targets.iter().any(|it| it.submission == *from)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Adds what lies outside these submissions: copies in others, reported uses, and records that a restore may have lost.
@@ -138,12 +217,9 @@ impl LegalService {
         &self,
         targets: &[ConcernedSubmission],
     ) -> Result<bool, ServiceError> {
-        let mut successions = self.kernel.log.lineage().successions().iter();
-        let lossy =
-            successions.rfind(|it| it.last_head.as_ref().is_none_or(|head| head.size > it.size));
-        let Some(restored) = lossy.map(|it| it.size) else { return Ok(false) };
+        let Some(restored) = self.last_loss() else { return Ok(false) };
         let ids = Vec::from_iter(targets.iter().map(|it| it.submission));
-        Ok(self.kernel.records_of(&ids).await?.iter().any(|it| it.opened.0 < restored))
+        Ok(self.kernel.records_of(&ids).await?.iter().any(|it| it.opened < restored))
     }
 
     /// Adds the runs that used these submissions, in a release that had what the case erased.

@@ -179,8 +179,10 @@ impl LegalService {
                 let read: String = text
                     .body
                     .chars()
-                    .chain(";\n".chars())
-                    .chain(text.rest.chars())
+                    // Metadata would add the names of software makers.
+                    .chain(
+                        text.enclosures.iter().flat_map(|it| ";\n".chars().chain(it.name.chars())),
+                    )
                     .take(LETTER_CHARS_MAX)
                     .collect();
                 let (more, is_examined) =

@@ -156,10 +156,17 @@ impl LegalService {
         own.map(|transition| {
             let reasons = rules.reasons_for(transition, ground);
             let word = transition.to.as_str();
+            let is_doubtful =
+                word == CaseState::Remediating.as_str() && self.precedes_loss(record.step);
             Ok(NextStep {
                 to: CaseState::parse(word).ok_or_else(|| unruled(word))?,
                 reasons: reasons.map(|it| (it.code.to_string(), it.title.to_string())).collect(),
-                needs: transition.needs.clone(),
+                needs: transition
+                    .needs
+                    .iter()
+                    .copied()
+                    .chain(is_doubtful.then_some(Need::StatementOfReasons))
+                    .collect(),
             })
         })
         .collect()

@@ -24,6 +24,10 @@ use crate::{ServiceError, legal::LegalService};
 pub(crate) const STATUS_PROOFS_MAX: usize = 200;
 const INTERNAL: &str = "Internal legal work, withheld as privileged";
 
+const UNCONFIRMED: &str = "The log was restored from a backup. A legal officer has to attach them again before they are included";
+const RESTORED: &str =
+    " The log was restored from a backup after the last step shown, so later steps may be missing.";
+
 /// Everything of a matter that goes into a package.
 pub(crate) struct Matter {
     pub response: Response,
@@ -82,9 +86,6 @@ fn contact(
             who = format!("Person {} ({roles})", number + 1);
         }
         row.run = None;
-        // Legal holds are withheld.
-        row.deletion =
-            row.deletion.map(|it| if it == Deletion::Paused { Deletion::NotRequested } else { it });
     }
     Ok(Contact {
         who,
@@ -94,7 +95,13 @@ fn contact(
             .period
             .map(|(first, last)| Ok::<_, ServiceError>((time(first)?, time(last)?)))
             .transpose()?,
-        deletion: row.deletion.map_or("", |it| it.words().1),
+        deletion: match row.deletion {
+            // Legal holds are withheld.
+            Some(Deletion::Paused | Deletion::NotRequested) if audience == Audience::Claimant => {
+                "Not requested at present"
+            }
+            deletion => deletion.map_or("", |it| it.words().1),
+        },
         submissions: row.submissions,
     })
 }
@@ -118,7 +125,7 @@ fn decision(case: &CaseTold) -> Option<CaseState> {
 /// The outcome of a case that has no certificate.
 fn outcome(case: &CaseTold) -> String {
     format!(
-        "{}. This case has erased nothing, and has no certificate.",
+        "{}. This case has no certificate. The table below says whether any of its content is erased.",
         decision(case).map_or("Not decided", name_of)
     )
 }
@@ -150,9 +157,16 @@ impl LegalService {
             [path("certificate.pdf"), format!("The certificate of {}", it.remedy())]
         }));
         let mut documents = Vec::new();
+        let unconfirmed = self.documents_to_confirm(id).await?;
         for attachment in attachments {
             let about = match attachment.role {
                 None => "A file that the claimant attached",
+                Some(DocumentRole::Letter | DocumentRole::Sample)
+                    if unconfirmed.contains(&attachment.sha256)
+                        && !history.admits("Letters and samples", UNCONFIRMED) =>
+                {
+                    continue;
+                }
                 Some(DocumentRole::Letter) => "The claimant's letter",
                 Some(DocumentRole::Sample) => "A sample from the claimant",
                 Some(DocumentRole::Internal) if history.admits("Internal documents", INTERNAL) => {
@@ -165,8 +179,10 @@ impl LegalService {
             documents.extend(Hash::from_hex(&attachment.sha256).map(|sha256| (place, sha256)));
         }
 
+        let may_be_outdated = self.precedes_loss(case.record.step);
         let is_upheld = certificate.is_some()
-            || matches!(decision(&case), Some(CaseState::Upheld | CaseState::PartlyUpheld));
+            || !may_be_outdated
+                && matches!(decision(&case), Some(CaseState::Upheld | CaseState::PartlyUpheld));
         let has_exposure = is_upheld || audience == Audience::Counsel;
         let exposure = if has_exposure {
             Box::pin(self.exposure(id, &case.concerned)).await?
@@ -227,7 +243,11 @@ impl LegalService {
                     .into_iter()
                     .chain((!has_exposure).then_some([
                         "Who read, received or used the content",
-                        "The claim has not been upheld",
+                        if may_be_outdated {
+                            "The decision has not been confirmed since the log was restored"
+                        } else {
+                            "The claim has not been upheld"
+                        },
                     ]))
                     .map(|row| row.map(str::to_owned)),
             )
@@ -246,11 +266,12 @@ impl LegalService {
             operator,
             claimant: self.notice_line(&case.record, "claimant").await?,
             outcome: format!(
-                "{} Status of the case: {}.",
+                "{} Status of the case: {}.{}",
                 certificate
                     .as_ref()
                     .map_or_else(|| outcome(&case), |(it, findings)| it.outcome(findings)),
-                name_of(case.record.state)
+                name_of(case.record.state),
+                if may_be_outdated { RESTORED } else { "" }
             ),
             issued_at: time(self.kernel.now())?,
             checkpoint,
@@ -272,14 +293,25 @@ impl LegalService {
         audience: Audience,
     ) -> Result<Vec<[String; 3]>, ServiceError> {
         let listed = BTreeMap::from_iter(
-            case.concerned.iter().map(|it| (it.submission, it.files.as_ref().map(Vec::len))),
+            case.concerned.iter().map(|it| (it.submission, it.files.as_deref())),
         );
         let mut rows = Vec::new();
         for record in self.kernel.records_of(&Vec::from_iter(listed.keys().copied())).await? {
             let extent = match listed[&record.id] {
                 None => "The whole submission".to_owned(),
-                Some(0) => "Single files, now erased".to_owned(),
-                Some(count) => format!("{count} of its files"),
+                Some([]) => "Single files, now erased".to_owned(),
+                Some(files) => {
+                    let erased = self.kernel.statements_about(record.id).await?.erased_files;
+                    let stored = self.kernel.vault.stored(record.id, files).await?;
+                    match files
+                        .iter()
+                        .filter(|it| erased.contains(it) && !stored.contains(it))
+                        .count()
+                    {
+                        0 => format!("{} of its files", files.len()),
+                        gone => format!("{} of its files ({gone} erased)", files.len()),
+                    }
+                }
             };
             let status = match self.kernel.facts_of(&record).await?.status().as_str() {
                 "erased" if !record.erased => "erasure ordered",

@@ -33,7 +33,25 @@ use crate::{
 const PAGE: u32 = 1_000;
 const GROUND: &str = "restore";
 
+/// Whether a restore gave this order, in place of one that it lost.
+pub(super) fn is_repeated(order: &ErasureOrdered) -> bool {
+    order.case.0 == derived_id(order.approval.0, "erasures")
+}
+
 impl LegalService {
+    /// The position of the latest restore that lost entries.
+    pub(super) fn last_loss(&self) -> Option<LeafIndex> {
+        let mut successions = self.kernel.log.lineage().successions().iter();
+        successions
+            .rfind(|it| it.last_head.as_ref().is_none_or(|head| head.size > it.size))
+            .map(|it| LeafIndex(it.size))
+    }
+
+    /// Whether an entry that a restore lost may have superseded this one.
+    pub(in crate::legal) fn precedes_loss(&self, entry: LeafIndex) -> bool {
+        self.last_loss().is_some_and(|restored| entry < restored)
+    }
+
     /// Writes the orders that the ledger has journaled to a journal that lacks them, as a new guard's does.
     pub(crate) async fn complete_erasure_journal(&self) -> Result<(), ServiceError> {
         let journal = self.kernel.log.journal();

@@ -106,6 +106,16 @@ impl LegalService {
         self.require_requesters_erased(&record, said.to).await?;
         let heard = self.require_heard(&record, said).await?;
         if said.to == CaseState::Remediating {
+            if said.statement.is_none() && self.precedes_loss(record.step) {
+                let reason = "the log was restored from a backup after this decision, so a counter-notice or a later decision may be lost; \
+                  check your own records, and confirm in a statement of reasons (--because) that the decision still stands";
+                return Err(ServiceError::CaseStep {
+                    case,
+                    state: record.state,
+                    reason: reason.into(),
+                }
+                .into());
+            }
             // An earlier release accepted any hash in a list.
             self.require_files(self.office_in(key, &record), &concerned).await?;
         }

@@ -386,6 +386,8 @@ struct CasePage<'a> {
     exposure: Option<exposure::Exposure>,
     approvals: usize,
     has_agreed: bool,
+    /// Whether a restore may have lost its latest steps.
+    may_be_outdated: bool,
     /// Whether the case erased something.
     has_erased: bool,
     /// The decision that the reader can agree to as a second officer.
@@ -497,6 +499,7 @@ async fn show_matter(
         history: history.map(|(state, at)| (state.as_str(), f.time(*at))).collect(),
         has_address: enter::has_address(&told),
         has_erased: told.erasures.1 > 0,
+        may_be_outdated: app.service.precedes_loss(told.record.step),
         came: Came::of(app, key, &told).await?,
         said: said(f, &told, officers, &titles),
         // A letter answers the form in its own words.

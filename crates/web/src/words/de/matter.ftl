@@ -101,3 +101,4 @@ lists-clean = enthält keine dieser Einreichungen.
 lists-missing = ist noch auszuwählen, falls Ihre Kopie sie enthält.
 lists-other = gehört nicht zu den vier Dateien.
 lists-unreadable = ist beschädigt oder wurde in einem anderen Format gespeichert.
+matter-restored = Das Log wurde nach dem letzten Schritt dieses Falls aus einer Sicherung wiederhergestellt. Prüfen Sie Ihre eigenen Unterlagen, und wiederholen Sie spätere Schritte, auch eine Löschung.

@@ -101,3 +101,4 @@ lists-clean = has none of these submissions.
 lists-missing = is still to be chosen, if your copy has it.
 lists-other = is not one of the four files.
 lists-unreadable = is damaged, or was saved in another format.
+matter-restored = The log was restored from a backup after this case’s last step. Check your own records, and repeat any later steps, including an erasure.
