@@ -75,7 +75,8 @@ pub fn contains_rubric(text: &str) -> bool {
 /// Whether a text is nothing but a list of criteria with points.
 #[must_use]
 pub fn is_rubric(text: &str) -> bool {
-    rubric::has_scored_lines(text) && !rubric::criteria(text).is_empty()
+    // Any other line may be an instruction to the agent.
+    rubric::has_scored_lines(text) && rubric::read(text).unread.is_empty()
 }
 
 fn is_in_folder(path: &str, name: &str) -> bool {

@@ -1,33 +1,27 @@
-//! Reads criteria with points from a rubric's text: a table with `|` or tabs between its cells, or a list.
+//! Reads the criteria of a rubric: a table with `|` or tabs between its cells, a list, free text or JSON.
+//!
+//! Contractors, reviewers and the evaluation harness all get their criteria from here.
 
-use serde::Serialize;
+mod points;
+mod table;
+#[cfg(test)]
+mod tests;
+
+use serde::{Deserialize, Serialize};
 use serde_json::{Number, json};
 
-const POINTS: [&str; 13] = [
-    "points",
-    "point",
-    "pts",
-    "pt",
-    "marks",
-    "mark",
-    "weight",
-    "weighting",
-    "score",
-    "punkte",
-    "punkt",
-    "gewicht",
-    "%",
-];
-const CRITERIA: [&str; 7] = [
-    "criterion",
-    "criteria",
-    "description",
-    "requirement",
-    "kriterium",
-    "kriterien",
-    "beschreibung",
-];
-const TOTALS: [&str; 7] = ["total", "subtotal", "sum", "maximum", "possible", "summe", "gesamt"];
+use self::{
+    points::{
+        POINTS, Points, is_heading_for, is_penalty_label, is_total, mentions_penalty,
+        mentions_points, points, words,
+    },
+    table::Table,
+};
+
+/// Most lines that are named, and most characters of each.
+const UNREAD_MAX: usize = 20;
+const UNREAD_CHARS_MAX: usize = 200;
+const ONE: Points = Points { value: 1.0, has_sign: false };
 
 /// One item of a rubric, with GDPval's names.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -51,207 +45,247 @@ pub fn to_json(criteria: &[Criterion]) -> String {
     format!("[\n{}\n]", Vec::from_iter(criteria.iter().zip(1..).map(item)).join(",\n"))
 }
 
-/// The criteria in a text. Empty for free text, and if any criterion lacks points: a partial list would give a wrong score.
+/// What a grader makes of a rubric.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Rubric {
+    /// Empty if the points of any criterion are in doubt: the rest would give a wrong score.
+    pub criteria: Vec<Criterion>,
+    /// The lines that are neither criteria nor layout; without criteria, those that are in doubt.
+    pub unread: Vec<String>,
+    /// If not, each list item is worth one point, and a text without a list is one criterion.
+    pub has_points: bool,
+}
+
+/// What a line turns out to be.
+enum Line {
+    Scored(Vec<(Points, String)>),
+    Heading(String),
+    Text {
+        text: String,
+        is_item: bool,
+    },
+    /// A total, or a table's header.
+    Layout,
+    Unreadable,
+}
+
+/// The criteria in a text. Empty for free text, and if the points of any criterion are in doubt.
 #[must_use]
 pub fn criteria(text: &str) -> Vec<Criterion> {
-    let lines = Vec::from_iter(
-        text.split(['\n', '\r']).filter(|line| line.contains(char::is_alphanumeric)),
-    );
-    match from_table(&lines) {
-        Some(found) if found.is_empty() => from_list(&lines).unwrap_or_default(),
-        found => found.unwrap_or_default(),
+    Some(read(text)).filter(|it| it.has_points).unwrap_or_default().criteria
+}
+
+/// Reads a rubric as a release has it.
+#[doc(hidden)]
+#[must_use]
+pub fn of_task(json: Option<&str>, text: Option<&str>) -> Rubric {
+    #[derive(Deserialize)]
+    struct Item {
+        criterion: String,
+        #[serde(alias = "points", alias = "weight")]
+        score: Option<serde_json::Value>,
     }
+    let criterion = |Item { criterion, score }| {
+        let score =
+            score.map_or(Some(ONE), |it| points(it.to_string().trim_matches('"')))?.number();
+        (!criterion.is_empty()).then_some(Criterion { score, criterion })
+    };
+    let items = json.and_then(|it| serde_json::from_str::<Vec<Item>>(it).ok());
+    let listed: Option<Vec<Criterion>> =
+        items.and_then(|it| it.into_iter().map(criterion).collect());
+    let mut written = read(text.or(json.filter(|_| listed.is_none())).unwrap_or_default());
+    let unsigned = |it: &Criterion| (it.criterion.clone(), it.score.as_f64().map(f64::abs));
+    let penalties =
+        |all: &[Criterion]| all.iter().filter(|it| it.score.as_f64() < Some(0.0)).count();
+    // Earlier releases derived the list from the text, and could lose the signs of penalties.
+    let is_derived = |list: &[Criterion]| {
+        list.iter().map(unsigned).eq(written.criteria.iter().map(unsigned))
+            && penalties(list) <= penalties(&written.criteria)
+    };
+    if let Some(criteria) = listed.filter(|it| !it.is_empty() && !is_derived(it)) {
+        written = Rubric { criteria, unread: Vec::new(), has_points: true };
+    }
+    if written.criteria.iter().all(|it| it.score.as_f64() == Some(0.0)) {
+        written.criteria.clear();
+    }
+    written
+}
+
+/// Reads a rubric's text.
+#[doc(hidden)]
+#[must_use]
+pub fn read(text: &str) -> Rubric {
+    let lines = classify(text);
+    let has_points = lines.iter().any(|(_, it)| matches!(it, Line::Scored(_) | Line::Unreadable));
+    let (mut criteria, mut notes, mut doubts) = (Vec::new(), Vec::new(), Vec::new());
+    // A heading or sentence about penalties whose effect is unclear, until a sign settles it.
+    let (mut is_penalty, mut unclear) = (false, None);
+    let mut add = |points: Points, criterion: String| {
+        criteria.push(Criterion { score: points.number(), criterion })
+    };
+    let has_negative = lines
+        .iter()
+        .any(|(_, it)| matches!(it, Line::Scored(all) if all.iter().any(|it| it.0.value < 0.0)));
+    for (number, (source, line)) in lines.into_iter().enumerate() {
+        let is_heading = matches!(line, Line::Heading(_));
+        match line {
+            Line::Layout => {}
+            Line::Unreadable => doubts.push(source),
+            Line::Scored(all) => {
+                for (points, text) in all {
+                    doubts.extend(unclear.take_if(|_| !points.has_sign && !is_penalty));
+                    let is_labeled =
+                        text.split_once(':').is_some_and(|(label, _)| is_penalty_label(label));
+                    add(points.as_penalty(is_penalty || is_labeled), text);
+                }
+            }
+            Line::Text { text, is_item: true } if !is_penalty_label(&text) => match has_points {
+                true => doubts.push(source),
+                false => add(ONE.as_penalty(is_penalty), text),
+            },
+            Line::Heading(text) | Line::Text { text, .. } => {
+                let is_title =
+                    words(&text).count() <= 2 || number == 0 && crate::guess::names_rubric(&text);
+                // A sentence does not end a section.
+                is_penalty =
+                    is_penalty_label(&text) || is_penalty && !is_heading && text.ends_with('.');
+                unclear = (mentions_penalty(&text) && !has_negative).then(|| source.clone());
+                notes.extend(
+                    (!(is_heading || is_penalty_label(&text) || is_title && number == 0))
+                        .then_some(source),
+                );
+            }
+        }
+    }
+    if !doubts.is_empty() {
+        (criteria, notes) = (Vec::new(), doubts);
+    } else if criteria.is_empty() && !text.trim().is_empty() {
+        (criteria, notes) = (
+            vec![Criterion { score: ONE.number(), criterion: text.trim().to_owned() }],
+            Vec::new(),
+        );
+    }
+    let unread = notes
+        .iter()
+        .take(UNREAD_MAX)
+        .map(|it| it.trim_matches([' ', '|']).chars().take(UNREAD_CHARS_MAX).collect());
+    Rubric { criteria, unread: unread.collect(), has_points }
 }
 
 /// Whether several lines of a text are criteria with points.
 pub(crate) fn has_scored_lines(text: &str) -> bool {
     // A number in brackets without a sign may be a citation, and one with only a sign a temperature.
     let has_unit = |line: &str| words(line).any(|word| POINTS[..6].contains(&word.as_str()));
-    let is_scored = |line: &&str| {
-        (line.starts_with("[+") || has_unit(line))
-            && leading_points(line).or_else(|| trailing_points(line)).is_some()
-    };
+    let is_scored =
+        |line: &&str| (line.starts_with("[+") || has_unit(line)) && points::split(line).is_some();
     text.lines().map(str::trim).filter(is_scored).nth(1).is_some()
 }
 
-fn words(text: &str) -> impl Iterator<Item = String> {
-    text.split(|it: char| !it.is_alphabetic())
-        .filter(|word| !word.is_empty())
-        .map(str::to_lowercase)
-}
-
-fn is_heading_for(text: &str, terms: &[&str]) -> bool {
-    words(text).count() <= 3
-        && words(text).any(|word| terms.contains(&word.as_str()))
-        && points(text).is_none()
-}
-
-fn is_total(text: &str) -> bool {
-    is_heading_for(text, &TOTALS)
-        && words(text).all(|word| TOTALS.iter().chain(&POINTS).any(|it| *it == word))
-}
-
-/// A number with an optional unit, such as `+2`, `1,5` or `3 points`.
-fn points(text: &str) -> Option<Number> {
-    let text = text.trim().to_lowercase().replace(['−', '–'], "-").replace(',', ".");
-    let number = POINTS.iter().find_map(|unit| text.strip_suffix(unit)).unwrap_or(&text).trim();
-    number.parse::<i64>().ok().map(Number::from).or_else(|| Number::from_f64(number.parse().ok()?))
-}
-
-fn from_table(lines: &[&str]) -> Option<Vec<Criterion>> {
-    let (mut found, mut header) = (Vec::new(), None::<(usize, Vec<usize>)>);
-    for line in lines.iter().filter(|line| line.contains(['|', '\t'])) {
-        let cells = Vec::from_iter(line.split(['|', '\t']).map(str::trim));
-        let headed = |terms: &[&str]| {
-            Vec::from_iter((0..cells.len()).filter(|at| is_heading_for(cells[*at], terms)))
-        };
-        let filled = Vec::from_iter(cells.iter().copied().filter(|cell| !cell.is_empty()));
-        if filled.first().is_some_and(|cell| is_total(cell)) {
-            continue;
+impl Line {
+    fn of_text(text: &str, is_item: bool) -> Self {
+        if is_total(text) {
+            return Self::Layout;
         }
-        if !cells.iter().any(|cell| points(cell).is_some()) {
-            // "Max points" and "Weight" come before "Score", which a grader fills in.
-            match ["max"].iter().chain(&POINTS).find_map(|term| headed(&[term]).first().copied()) {
-                Some(column) if filled.len() > 1 => header = Some((column, headed(&CRITERIA))),
-                // A title.
-                _ if header.is_none() && found.is_empty() => {}
-                _ => return None,
-            }
-            continue;
+        // A heading's points are the sum of its criteria.
+        if text.ends_with(':') || text.starts_with('#') {
+            return Self::Heading(text.to_owned());
         }
-        let (score, described) = match &header {
-            Some((column, described)) => (points(cells.get(*column)?)?, &described[..]),
-            None => (points(filled.last()?)?, &[][..]),
-        };
-        let texts = cells.iter().enumerate().filter(|(at, cell)| {
-            (described.is_empty() || described.contains(at))
-                && !cell.is_empty()
-                && points(cell).is_none()
-        });
-        let criterion = Vec::from_iter(texts.map(|(_, cell)| *cell)).join(": ");
-        // A number by itself is a sum.
-        if !criterion.is_empty() {
-            found.push(Criterion { score, criterion });
-        }
-    }
-    Some(found)
-}
-
-fn from_list(lines: &[&str]) -> Option<Vec<Criterion>> {
-    let (mut found, mut is_table) = (Vec::new(), false);
-    // A heading's points are the sum of its criteria.
-    let is_heading = |item: &str| item.ends_with(':') || item.starts_with('#');
-    for (number, item) in
-        items(lines).iter().enumerate().filter(|(_, item)| !is_total(item) && !is_heading(item))
-    {
-        // A PDF's table has only spaces between its cells.
-        let cells = item
-            .rsplit_once(' ')
-            .filter(|_| is_table)
-            .and_then(|(text, last)| Some((points(last)?, text)));
-        match leading_points(item).or_else(|| trailing_points(item)).or(cells) {
-            Some((score, text)) => {
-                let criterion = text.trim_matches([' ', ':', '-', '–', '—']).to_owned();
-                found.push(Criterion { score, criterion });
-            }
-            None if found.is_empty() && is_heading_for(item, &POINTS) => is_table = true,
-            // A title.
-            None if number == 0
-                && (words(item).count() <= 2 || crate::guess::names_rubric(item)) => {}
-            None => return None,
-        }
-    }
-    found.iter().all(|it| !it.criterion.is_empty()).then_some(found)
-}
-
-/// The lines without bullets and numbering, with wrapped lines joined.
-fn items(lines: &[&str]) -> Vec<String> {
-    let mut items: Vec<String> = Vec::new();
-    for line in lines.iter().map(|line| line.trim()) {
-        let is_marker = |word: &str| {
-            ["-", "*", "•", "–"].contains(&word)
-                || word.strip_suffix(['.', ')']).is_some_and(|it| it.parse::<u8>().is_ok())
-        };
-        match (line.split_once([' ', '\t']).filter(|(first, _)| is_marker(first)), items.last_mut())
+        match points::split(text)
+            .map(|(points, rest)| (points, rest.trim_matches([' ', ':', '-', '–', '—'])))
         {
-            (Some((_, text)), _) => items.push(text.trim().to_owned()),
-            (None, Some(last))
-                if line.starts_with(char::is_lowercase) && trailing_points(last).is_none() =>
-            {
-                last.extend([" ", line]);
+            Some((_, "")) => Self::Unreadable,
+            Some((_, rest)) if is_penalty_label(rest) => Self::Heading(text.to_owned()),
+            Some((_, rest)) if is_threshold(rest) => {
+                Self::Text { text: text.to_owned(), is_item: false }
             }
-            _ => items.push(line.to_owned()),
+            Some((points, rest)) => Self::Scored(vec![(points, rest.to_owned())]),
+            None if is_penalty_label(text) => Self::Heading(text.to_owned()),
+            None if mentions_points(text) && (is_item || !is_threshold(text)) => Self::Unreadable,
+            None => Self::Text { text: text.to_owned(), is_item },
+        }
+    }
+}
+
+/// Whether a text is about the score as a whole.
+fn is_threshold(text: &str) -> bool {
+    let text = text.to_lowercase();
+    ["pass mark", "passing score", "passing grade", "maximum score", "total score"]
+        .iter()
+        .any(|it| text.trim_start_matches("the ").starts_with(it))
+}
+
+/// Each line's text, and what it is.
+fn classify(text: &str) -> Vec<(String, Line)> {
+    let (mut table, mut is_spaced_table, mut lines) = (Table::default(), false, Vec::new());
+    for (text, is_item) in items(text) {
+        // A PDF's table has only spaces between its cells.
+        let cells = text
+            .rsplit_once(' ')
+            .filter(|_| is_spaced_table)
+            .and_then(|(text, last)| Some((points(last)?, text.to_owned())));
+        let line = match (Line::of_text(&text, is_item), cells) {
+            _ if text.contains(['|', '\t']) => table.read(&text),
+            (Line::Text { .. } | Line::Unreadable, Some(cells)) => Line::Scored(vec![cells]),
+            (Line::Text { .. }, _)
+                if is_spaced_table && text.contains(|it: char| it.is_ascii_digit()) =>
+            {
+                Line::Unreadable
+            }
+            (Line::Text { is_item: false, .. }, _)
+                if is_heading_for(&text, &POINTS)
+                    && !is_spaced_table
+                    && !text.contains(|it: char| it.is_ascii_digit()) =>
+            {
+                is_spaced_table = true;
+                Line::Layout
+            }
+            (line, _) => line,
+        };
+        lines.push((text, line));
+    }
+    lines
+}
+
+/// A bullet, or a number such as `3.`, `2.1.`, `b)` or `(iv)`.
+fn is_marker(word: &str) -> bool {
+    let is_label = |it: &str| {
+        it.parse::<u8>().is_ok() && !it.starts_with('+')
+            || it.len() == 1 && it.chars().all(char::is_alphabetic)
+            || !it.is_empty() && it.chars().all(|it| "ivxIVX".contains(it))
+    };
+    ["-", "*", "•", "–", "◦", "▪", "☐"].contains(&word)
+        || word
+            .strip_suffix(['.', ')'])
+            .is_some_and(|it| it.trim_start_matches('(').split('.').all(is_label))
+}
+
+/// The lines without bullets and numbering, with wrapped lines joined, each with whether it is a list item.
+fn items(text: &str) -> Vec<(String, bool)> {
+    let mut items: Vec<(String, bool)> = Vec::new();
+    let text = text.replace("**", "").replace('\u{a0}', " ");
+    for row in text.split(['\n', '\r']).filter(|line| line.contains(char::is_alphanumeric)) {
+        let line = row.trim();
+        let is_row = |it: &str| it.contains(['|', '\t']);
+        match (
+            line.split_once([' ', '\t']).filter(|(first, rest)| is_marker(first) && !is_row(rest)),
+            items.last_mut(),
+        ) {
+            (Some((_, text)), _) => {
+                items.push((text.trim().trim_start_matches("[ ] ").to_owned(), true))
+            }
+            _ if is_row(line) => items.push((row.to_owned(), false)),
+            (None, Some((last, _)))
+                if line.starts_with(char::is_lowercase)
+                    && !is_row(last)
+                    && !last.ends_with(':')
+                    && !is_penalty_label(line)
+                    && points::trailing(last).is_none() =>
+            {
+                last.extend([" ", line])
+            }
+            _ => items.push((line.to_owned(), false)),
         }
     }
     items
-}
-
-/// A bare number may be a year or an item's number, so it needs a sign or a unit.
-fn marked_points(text: &str) -> Option<Number> {
-    let text = text.trim();
-    points(text)
-        .filter(|_| text.starts_with(['+', '-', '−']) || text.ends_with(char::is_alphabetic))
-}
-
-fn leading_points(item: &str) -> Option<(Number, &str)> {
-    let (score, text) = item.split_once([']', ')', ':'])?;
-    let score = score
-        .strip_prefix('[')
-        .map_or_else(|| marked_points(score.trim_start_matches('(')), points);
-    Some((score?, text))
-}
-
-fn trailing_points(item: &str) -> Option<(Number, &str)> {
-    let item = item.trim_end_matches(['.', ')', ']']);
-    let splits =
-        [item.rsplit_once(['(', '[', ':', '—']), item.rsplit_once(" – "), item.rsplit_once(" - ")];
-    splits.into_iter().flatten().find_map(|(text, score)| Some((marked_points(score)?, text)))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn lists_and_tables_give_the_same_criteria() {
-        for text in [
-            "[+2] Covers 28 days\n\n[-1.5] Names a patient",
-            "Grading\n1. Covers 28\ndays (2 points)\nFaults:\n2) Names a patient (−1,5 pts).\nTotal: 2 points",
-            "- 2 points: Covers 28 days\n- Names a patient - -1.5 marks",
-            "Rubric | | |\n# | Criterion | Score | Max points\n1 | Covers 28 days | | 2\n2 | Names a patient | 0 | -1.5\n | Total | | 2",
-            "| Points | Check |\n| --- | --- |\n| 2 | Covers 28 days |\n| -1.5 | Names a patient |",
-            "Covers 28 days\t2\r\nNames a patient\t-1,5\r\n",
-            "# Scope (2 points)\rCovers 28 days (2 points)\rNames a patient (-1.5 points)",
-            "Criterion | Weight\nCovers 28 days | 2\nNames a patient | -1.5\nTotal | SUM(B2:B3)",
-            "Criterion Points\nCovers 28 days 2\nNames a patient -1.5",
-        ] {
-            let expected = json!([
-                { "rubric_item_id": "1", "score": 2, "criterion": "Covers 28 days" },
-                { "rubric_item_id": "2", "score": -1.5, "criterion": "Names a patient" },
-            ]);
-            assert_eq!(
-                to_json(&criteria(text)).parse::<serde_json::Value>().unwrap(),
-                expected,
-                "{text}"
-            );
-        }
-    }
-
-    #[test]
-    fn free_text_and_partial_lists_have_no_criteria() {
-        for text in [
-            "Is it short?",
-            "Follows the code (2018)",
-            "(1) Short\n(2) Right",
-            "[+2] Short\nIt must also be right.",
-            "Criterion | Points\nShort | 2\nThe sums are all right |",
-            "Short | inf",
-            "Criterion | Points\nShort | n/a\nRight | 2",
-            "Criterion | Points\nShort |\nRight | 2",
-            "Criterion Points\nThe sums of all 5\ncolumns are right\nShort 3",
-            "It must be right.\n[+2] Short",
-        ] {
-            assert_eq!(criteria(text), [], "{text}");
-        }
-    }
 }

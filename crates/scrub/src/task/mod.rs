@@ -1,6 +1,7 @@
 //! Makes a task request whole before it is signed: sorts its files into prompt, references and rubric, and adds the text
 //! of documents as plain files, which a verifier can read.
 
+mod numbering;
 mod text;
 
 use std::collections::BTreeSet;
@@ -48,6 +49,8 @@ pub struct Task {
     pub rubric: Option<String>,
     /// Its criteria; empty for free text.
     pub criteria: Vec<Criterion>,
+    /// The rubric's lines that are not scored. If there are no criteria, these lines keep the whole rubric from being scored.
+    pub unread_lines: Vec<String>,
     /// The files that were taken as the prompt or the rubric without being named so.
     pub guessed: Vec<(String, Part)>,
     /// Files of the prompt or the rubric whose text is missing from it.
@@ -233,13 +236,17 @@ impl Builder<'_> {
         let all = self.positions(|file| Part::of(&file.path) == Some(Part::Rubric));
         let (json, sources): (Vec<usize>, Vec<usize>) =
             all.iter().partition(|at| extension(&self.files[**at].path) == "json");
-        let lists = Vec::from_iter(
-            self.extract_all(Part::Rubric, &sources).iter().map(|text| rubric::criteria(text)),
-        );
-        // Graders use criteria in place of the text, so they must stand for all of it.
-        if json.is_empty() && !lists.is_empty() && lists.iter().all(|list| !list.is_empty()) {
-            self.task.criteria = lists.concat();
-            self.add(Part::Rubric, sources[0], "json", &rubric::to_json(&self.task.criteria));
+        let texts = self.extract_all(Part::Rubric, &sources);
+        // A heading keeps one file's section of penalties from going on in the next.
+        let text = (!texts.is_empty()).then(|| texts.join("\nContinued:\n"));
+        let given = json.first().and_then(|_| self.request().rubric_json);
+        let read = rubric::of_task(given.as_deref(), text.as_deref());
+        if json.is_empty() && read.has_points && !read.criteria.is_empty() {
+            self.add(Part::Rubric, sources[0], "json", &rubric::to_json(&read.criteria));
+        }
+        self.task.unread_lines = read.unread;
+        if read.has_points || read.criteria.len() > 1 {
+            self.task.criteria = read.criteria;
         }
     }
 

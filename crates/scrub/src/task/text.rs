@@ -39,7 +39,11 @@ pub(super) fn extract(scanner: &Scanner, path: &str, bytes: &[u8]) -> Option<Str
             is_small.then(|| table(rows.values().map(cells)))?
         }
         _ => {
-            let shown = Some(scanner.show(path, bytes, TEXT_BYTES_MAX)).filter(|it| !it.is_cut)?;
+            let numbered =
+                (extension(path) == "docx").then(|| super::numbering::written_out(bytes)).flatten();
+            let shown =
+                Some(scanner.show(path, numbered.as_deref().unwrap_or(bytes), TEXT_BYTES_MAX))
+                    .filter(|it| !it.is_cut)?;
             let has_sheets =
                 shown.passages.iter().filter(|it| matches!(it, Passage::Sheet(_))).count() > 1;
             let blocks = shown.passages.into_iter().filter_map(|passage| match passage {

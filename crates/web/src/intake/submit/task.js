@@ -16,6 +16,7 @@ import { keyOf } from "./state.js";
  * @property {{score: number, criterion: string}[]} criteria
  * @property {[string, string][]} guessed
  * @property {string[]} unread
+ * @property {string[]} [unread_lines]
  * @property {string[]} with_rubric
  */
 /** @typedef {{original: import("./choose.js").Original, path: string, was: string, select: HTMLSelectElement}} Choice */
@@ -49,13 +50,16 @@ const field = (label, control) => element("div", { className: "field" }, element
  * @param {Task} task
  * @returns {HTMLElement[]}
  */
-function rubricOf({ rubric, criteria }) {
+function rubricOf({ rubric, criteria, unread_lines: lines = [] }) {
   if (rubric === null) return [];
   const heading = element("h3", {}, say("view-task-grader"));
-  if (criteria.length === 0) return [heading, quoted(rubric, say("view-task-rubric")), element("p", { className: "hint" }, say("view-task-free"))];
+  const warning = criteria.length > 0 ? say("view-task-unscored") : say("view-task-doubtful");
+  const unread = lines.length > 0 ? [element("p", { className: "inset" }, warning), quoted(lines.join("\n"), warning)] : [];
+  const free = unread.length > 0 ? unread : [element("p", { className: "hint" }, say("view-task-free"))];
+  if (criteria.length === 0) return [heading, quoted(rubric, say("view-task-rubric")), ...free];
   const head = element("tr", {}, ...[say("view-task-criterion"), say("view-task-points")].map((text) => element("th", { scope: "col" }, text)));
   const rows = criteria.map(({ criterion, score }) => element("tr", {}, element("td", { dir: "auto" }, criterion), element("td", {}, `${score}`)));
-  return [heading, element("table", {}, element("thead", {}, head), element("tbody", {}, ...rows))];
+  return [heading, element("table", {}, element("thead", {}, head), element("tbody", {}, ...rows)), ...unread];
 }
 
 /** @returns {Choice[]} One for each chosen file of the request that has a copy. */
@@ -110,7 +114,7 @@ function apply(chosen, [prompt, rubric]) {
  */
 function corrections(task, chosen) {
   const criteria = task.criteria.map(({ score, criterion }) => `[${score < 0 ? "" : "+"}${score}] ${criterion}`).join("\n");
-  const texts = Object.entries({ prompt: task.prompt, rubric: criteria || task.rubric }).map(([part, text]) => {
+  const texts = Object.entries({ prompt: task.prompt, rubric: (!task.unread_lines?.length && criteria) || task.rubric }).map(([part, text]) => {
     const area = element("textarea", { id: `task-${part}`, rows: 6, dir: "auto", defaultValue: text?.replace(/\r/g, "\n") ?? "" });
     // Corrected text replaces the files that it came from. A document stays as a reference file, for its figures.
     area.oninput = () => {
