@@ -108,13 +108,14 @@ impl ClauseText {
             .ok_or(TextError::NoFrontMatter)?;
         let identifier = |key| front_value(front, key, is_identifier);
         let mut keys = front.lines().filter_map(|line| Some(line.split_once(':')?.0.trim()));
-        let is_restatement = keys.any(|key| key == "restates");
+        let earlier =
+            keys.find_map(|key| ["restates", "accepts"].into_iter().find(|it| *it == key));
         Ok(Self {
             set: identifier("set")?,
             version: identifier("version")?,
             locale: identifier("locale")?,
             effective: front_value(front, "effective", is_date)?,
-            restates: is_restatement.then(|| identifier("restates")).transpose()?,
+            restates: earlier.map(identifier).transpose()?,
             content: content.to_owned(),
             sha256: Sha256::digest(bytes).into(),
             clauses: clause_identifiers(content)?,
@@ -170,7 +171,7 @@ impl ClauseText {
         &self.effective
     }
 
-    /// The version that this one rewords without changing its substance.
+    /// The version that may still be signed: this one `restates` it, or changes its substance and `accepts` it anyway.
     pub(super) fn restates(&self) -> Option<&str> {
         self.restates.as_deref()
     }
