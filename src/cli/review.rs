@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use attestry_api::intake::task::TaskProblem;
 use attestry_proof::{
     cose::Subject,
     payload::{
@@ -13,7 +14,7 @@ use attestry_sdk::{
     signing::preview::catalogue,
     statements::{ReviewDecision, draft_review},
 };
-use attestry_terminal::print_decision;
+use attestry_terminal::{plain, print_decision};
 use uuid::Uuid;
 
 use super::{
@@ -69,6 +70,11 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
                 output.caution(format_args!("the undecided items cannot be shown: {failure}"))
             }
         }
+        let problems = client.task_problems(subject).await;
+        match &problems {
+            Ok(problems) => problems.iter().for_each(|it| output.caution(describe(it))),
+            Err(failure) => output.caution(format_args!("the task cannot be checked: {failure}")),
+        }
         let out = signing.out.as_deref();
         let about = Subject::Submission(subject);
         let said = prompting(out, signing.yes, output)
@@ -76,6 +82,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
             .await?;
         output.good(format_args!("reviewed: entry {}", said.registered.index));
         let mut object = report_saved(&said, output);
+        object["task_problems"] = serde_json::json!(problems.ok());
         object["flags"] = serde_json::json!(raised.flags);
         object["decisions"] = serde_json::json!(decisions.ok().map(|it| it.files));
         flags::tell_outcome(&client, subject, &mut object, output).await?;
@@ -83,6 +90,22 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     })?;
     output.json(&object);
     Ok(ExitCode::SUCCESS)
+}
+
+fn describe(TaskProblem { code, file }: &TaskProblem) -> String {
+    let text = match code.as_str() {
+        "no-prompt" => "the task has no prompt, so an agent would get only files",
+        "no-attachment" => "the prompt mentions an attachment, but there is none",
+        "missing-file" => "the prompt mentions a file that is missing:",
+        "has-deliverable" => {
+            "an agent would get a file that contains the deliverable, or part of it:"
+        }
+        "rubric-visible" => "an agent would get a file that is named like a rubric:",
+        "rubric-in-prompt" => "the prompt seems to contain a rubric",
+        "rubric-unclear" => "the rubric cannot be scored, because its points are unclear",
+        other => other,
+    };
+    plain(format!("{text} {file}").trim_end()).to_string()
 }
 
 fn reason(text: &str) -> Result<SendBackReason, Failure> {

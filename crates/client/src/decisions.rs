@@ -41,6 +41,18 @@ impl Client {
         }
     }
 
+    /// What a reviewer should know about a submission's task. A service from before this route reports nothing.
+    pub async fn task_problems(
+        &self,
+        id: Uuid,
+    ) -> Result<Vec<attestry_api::intake::task::TaskProblem>, Failure> {
+        let purpose = self.stated_purpose('?');
+        match self.get_signed(&format!("/api/v1/submissions/{id}/task-problems{purpose}")).await {
+            Err(failure) if is_unknown_route(&failure) => Ok(Vec::new()),
+            answer => answer,
+        }
+    }
+
     /// Whether a program requires decisions, after setting that if `required` is given.
     pub async fn decisions_setting(
         &self,

@@ -125,6 +125,20 @@ pub enum Warning {
     NoPrompt,
     /// No derived data is declared, although these models were reported as trained on purged work.
     TrainedModels(Vec<String>),
+    /// These lines of the rubric are not scored.
+    RubricLinesUnread(Vec<String>),
+    /// The rubric cannot be scored, because these lines leave its points in doubt.
+    RubricUnclear(Vec<String>),
+    /// An agent gets this file, which is or contains a file of the deliverable.
+    DeliverableExposed(String),
+    /// These recorded runs used purged work, and were not among the purged folders.
+    RunsNotPurged(Vec<String>),
+    /// These judges and experts were named as recipients of purged work.
+    SentToGraders(Vec<String>),
+    /// These files and folders of runs still have purged work.
+    CopiesInRuns(Vec<PathBuf>),
+    /// These folders of Inspect AI may have purged work.
+    InspectCaches(Vec<PathBuf>),
 }
 
 impl fmt::Display for Warning {
@@ -172,6 +186,13 @@ impl fmt::Display for Warning {
             Self::NoText(path) => write!(f, "no text was read from {path}: it is an image, empty, damaged or too long"),
             Self::RubricExposed(path) => write!(f, "{path} seems to contain a rubric, and an agent will get it; move that part into a file for --rubric"),
             Self::RunOfOtherRelease(path) => write!(f, "{} is a run of another release; purge that release with --runs too", path.display()),
+            Self::RubricLinesUnread(lines) => write!(f, "these lines of the rubric are not scored: {lines:?}; if one is a criterion, give it points, such as [+2] or [-5]"),
+            Self::RubricUnclear(lines) => write!(f, "the rubric cannot be scored, because these lines leave the points unclear: {lines:?}; start each criterion with its points, such as [+2] or [-5]"),
+            Self::DeliverableExposed(path) => write!(f, "{path} is or contains a file of the deliverable, and an agent will get it; remove it from the request unless you were given it"),
+            Self::RunsNotPurged(runs) => write!(f, "you recorded runs that used the recalled work, and that this command did not purge: {runs:?}; pass their folders with --runs"),
+            Self::SentToGraders(names) => write!(f, "you named graders as recipients of the recalled work: {names:?}; have them delete their copies, or declare those as remaining"),
+            Self::CopiesInRuns(paths) => write!(f, "recalled work is still in {paths:?}; pass the folders with --runs"),
+            Self::InspectCaches(paths) => write!(f, "Inspect's own folders may still have text of the recalled work: {paths:?}; delete them unless a legal hold applies"),
             Self::NoPrompt => f.write_str("the task has no prompt; put the instructions into a text file, and name it with --prompt"),
             Self::LinksRemoved(count) => write!(
                 f,

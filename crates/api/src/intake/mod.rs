@@ -4,3 +4,5 @@
 pub mod decisions;
 pub mod files;
 pub mod submissions;
+#[doc(hidden)]
+pub mod task;

@@ -116,6 +116,7 @@ pub enum Activity {
     Received,
     Trained,
     Evaluated,
+    Graded,
     SecondReader,
     Exported,
     Downloaded,
@@ -133,6 +134,7 @@ impl Activity {
             Self::Received => ("received", "Received it in a release"),
             Self::Trained => ("trained", "Trained a model on it"),
             Self::Evaluated => ("evaluated", "Evaluated a model on it"),
+            Self::Graded => ("graded", "Named as a recipient, to grade against it"),
             Self::SecondReader => ("second-reader", "Received its text as the second reader"),
             Self::Exported => ("exported", "Exported an audit pack with the files"),
             Self::ExportedRecords => {

@@ -19,6 +19,26 @@ pub struct ReleaseName {
     pub leaf: String,
 }
 
+/// The run that a statement belongs to. The scoring harness adds `/started`, `/judge`, `/expert` and numbers to a run's name.
+#[doc(hidden)]
+#[must_use]
+pub fn run_of(name: &str) -> &str {
+    let name = name
+        .rsplit_once('/')
+        .filter(|(_, last)| last.parse::<u32>().is_ok())
+        .map_or(name, |(rest, _)| rest);
+    ["/started", "/judge", "/expert"].iter().find_map(|it| name.strip_suffix(it)).unwrap_or(name)
+}
+
+/// Whether a statement names someone who grades a run, in place of a model: `judge: MODEL` in `RUN/judge`, or `expert: NAME` in `RUN/expert`.
+#[doc(hidden)]
+#[must_use]
+pub fn names_grader(kind: &str, run: &str, model: &str) -> bool {
+    let role =
+        run[run_of(run).len()..].split('/').nth(1).filter(|it| ["judge", "expert"].contains(it));
+    kind == "evaluation" && role.is_some() && role == model.split_once(": ").map(|(role, _)| role)
+}
+
 /// A run that used a release.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct UseInfo {

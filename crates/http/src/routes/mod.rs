@@ -35,6 +35,7 @@ pub(super) fn api() -> OpenApiRouter<AppState> {
         .merge(identity::oidc::routes())
         .merge(intake::submissions::routes())
         .merge(intake::decisions::routes())
+        .merge(intake::task::routes())
         .merge(clearance::routes())
         .merge(clearance::flags::routes())
         .merge(legal::cases::routes())

@@ -65,6 +65,19 @@ impl Leftovers {
         all.iter().any(|it| matches!(it, Leftover::Remains(_)))
     }
 
+    /// Refuses to say that nothing is left while runs are known to have the work.
+    pub(super) fn require_declared(&self, copies: &[std::path::PathBuf]) -> Result<(), Failure> {
+        if copies.is_empty()
+            || [&self.copies, &self.derived].iter().any(|it| matches!(it, Leftover::Remains(_)))
+        {
+            return Ok(());
+        }
+        Err(Failure::refused(format!(
+            "the release is purged, but nothing was signed, because recalled work is still in {copies:?}; \
+         pass the folders with --runs, or declare them with --copies 'WHAT: WHY'"
+        )))
+    }
+
     /// Warns before the consumer signs that nothing was derived from work on which they reported training a model.
     pub(super) async fn warn_of_models(
         &self,

@@ -6,6 +6,7 @@
 mod confirm;
 mod folder;
 mod history;
+mod other_runs;
 mod plan;
 mod run_logs;
 mod runs;
@@ -44,6 +45,9 @@ pub use self::{
     confirm::{Leftovers, parse_leftover},
     plan::Affected,
 };
+
+#[doc(hidden)]
+pub use self::other_runs::remember_run;
 
 /// Statements fetched at once.
 const REQUESTS_AT_ONCE: usize = 8;
@@ -182,12 +186,19 @@ async fn delete_and_confirm(
     // Without its journal, the service has no record of a lost release, and can take no confirmation.
     let is_confirmable =
         !deleted.is_empty() && (!is_lost || confirm::is_known(client, &folder).await?);
+    let mut copies = Vec::new();
+    if !deleted.is_empty() {
+        copies =
+            other_runs::find(client, &request.runs, recalls(&folder, &known, &deleted), progress)
+                .await?;
+    }
     if request.leftovers.is_none() && is_confirmable {
         purged.is_unconfirmed =
             is_unsigned || !confirm::waiting_cases(client, folder.release().0).await?.is_empty();
     }
     if let Some(leftovers) = request.leftovers.as_ref().filter(|_| is_confirmable) {
         progress.check()?;
+        leftovers.require_declared(&copies)?;
         staging.require_removable_marker()?;
         leftovers.warn_of_models(client, folder.release().0, &deleted, progress).await;
         for body in leftovers.confirmations(client, &folder, &deleted, is_unsigned).await? {
@@ -229,6 +240,7 @@ fn is_final(known: &Follower, id: Uuid) -> bool {
 
 fn recalls(folder: &ReleaseFolder, known: &Follower, recalled: &[Uuid]) -> Recalls {
     Recalls {
+        is_dry_run: false,
         release: folder.release().0,
         from_release: Recalled(recalled.iter().copied().collect()),
         from_all: Recalled(recalled.iter().copied().filter(|id| is_final(known, *id)).collect()),

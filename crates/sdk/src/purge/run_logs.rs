@@ -27,6 +27,10 @@ pub(super) fn purge_archive(path: &Path, recalls: &Recalls) -> io::Result<bool> 
         ["header.json", "_journal/start.json"].iter().find_map(|name| archive.index_for_name(name));
     let header = header.map(|at| unpack(&mut archive, at)).transpose()?;
     let recalled = header.and_then(|it| recalled_in(&it, recalls)).unwrap_or(&recalls.from_release);
+    if recalls.is_dry_run {
+        return Ok((0..archive.len())
+            .any(|at| archive.by_index_raw(at).is_ok_and(|it| recalled.occurs_in(it.name_raw()))));
+    }
     let (mut copy, mut is_changed) = (ZipWriter::new(beside(path)?), false);
     for at in 0..archive.len() {
         let name = String::from_utf8_lossy(archive.by_index_raw(at)?.name_raw()).into_owned();
@@ -53,6 +57,9 @@ pub(super) fn purge_json(path: &Path, recalls: &Recalls) -> io::Result<bool> {
     read_bounded(File::open(path)?, &mut content)?;
     let Some(recalled) = recalled_in(&content, recalls) else { return Ok(false) };
     let Some(rest) = without_samples(&content, recalled)? else { return Ok(false) };
+    if recalls.is_dry_run {
+        return Ok(true);
+    }
     let mut copy = beside(path)?;
     copy.write_all(&rest)?;
     replace(path, copy).map(|()| true)

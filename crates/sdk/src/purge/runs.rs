@@ -16,13 +16,15 @@ use super::run_logs;
 use crate::{Error, Progress, Warning};
 
 const REPORT: &str = "report.html";
-const RUN: &str = "run.json";
+pub(super) const RUN: &str = "run.json";
 
 /// What to remove from which runs. A task that was amended, or withdrawn for another purpose, stays valid in other releases.
 pub(super) struct Recalls {
     pub(super) release: Uuid,
     pub(super) from_release: Recalled,
     pub(super) from_all: Recalled,
+    /// Whether to change nothing, and only to report what would change.
+    pub(super) is_dry_run: bool,
 }
 
 impl Recalls {
@@ -37,9 +39,13 @@ impl Recalls {
 }
 
 fn release_of_run(folder: &Path) -> Option<Uuid> {
+    setting_of_run(folder, "release")?.parse().ok()
+}
+
+pub(super) fn setting_of_run(folder: &Path, name: &str) -> Option<String> {
     let run: serde_json::Value =
         serde_json::from_reader(BufReader::new(File::open(folder.join(RUN)).ok()?)).ok()?;
-    run["settings"]["release"].as_str()?.parse().ok()
+    run["settings"][name].as_str().map(str::to_owned)
 }
 
 /// The IDs of the recalled tasks.
@@ -127,8 +133,14 @@ fn purge_entry(entry: &DirEntry, recalls: &Recalls, recalled: &Recalled) -> io::
     if recalled.starts(entry.file_name().as_encoded_bytes())
         || is_report && recalled.occurs_in_file(path)?
     {
-        return if kind.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }
-            .map(|()| true);
+        return if recalls.is_dry_run {
+            Ok(())
+        } else if kind.is_dir() {
+            fs::remove_dir_all(path)
+        } else {
+            fs::remove_file(path)
+        }
+        .map(|()| true);
     }
     match path.extension().and_then(|it| it.to_str()).filter(|_| kind.is_file()) {
         Some("eval") => run_logs::purge_archive(path, recalls),

@@ -12,6 +12,7 @@ mod end_client;
 mod files;
 mod findings;
 mod history;
+mod leaks;
 mod parties;
 mod preparation;
 mod request;

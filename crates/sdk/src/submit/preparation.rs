@@ -38,6 +38,7 @@ pub struct Preparation<'a> {
     pub(super) rules: RuleSet,
     pub(super) copies: CopyRecord,
     task: Task,
+    leaks: Vec<String>,
     /// The amended submission's file lists that the selected files may equal.
     pub(super) earlier_lists: Vec<attestry_proof::manifest::Manifest>,
     /// The statements that an amendment supersedes.
@@ -80,7 +81,9 @@ impl<'a> Preparation<'a> {
         let copies = CopyRecord::of_files(all().map(|file| (file.path.as_path(), file.size)));
         let answers = answers.map(|it| it.clone().with_removals(&copies.done.removed));
         progress.check()?;
-        let task = request::complete(submission, &Scanner::new(rules.clone()), &mut files[0])?;
+        let scanner = Scanner::new(rules.clone());
+        let task = request::complete(submission, &scanner, &mut files[0])?;
+        let leaks = super::leaks::find(&scanner, &files);
         let earlier_lists = match submission.amend {
             Some(id) => super::unchanged::lists_like(client, id, &files).await?,
             None => Vec::new(),
@@ -88,6 +91,7 @@ impl<'a> Preparation<'a> {
         Ok(Self {
             end_client: answers.as_ref().and_then(Answers::end_client).cloned(),
             task,
+            leaks,
             earlier_lists,
             client,
             submission,
@@ -179,6 +183,9 @@ impl<'a> Preparation<'a> {
         preview.task = Some(&self.task);
         preview.end_client = self.end_client.as_ref();
         request::report(&self.task, self.progress);
+        self.leaks
+            .iter()
+            .for_each(|path| self.progress.warn(&crate::Warning::DeliverableExposed(path.clone())));
         approve(&preview)?;
         self.progress.check()?;
         preview.keep_texts(out)?;

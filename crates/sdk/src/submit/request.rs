@@ -138,6 +138,14 @@ pub(super) fn report(task: &Task, progress: &Progress) {
     }
     task.unread.iter().for_each(|path| progress.warn(&Warning::NoText(path.clone())));
     task.with_rubric.iter().for_each(|path| progress.warn(&Warning::RubricExposed(path.clone())));
+    if !task.unread_lines.is_empty() {
+        let warning = if task.criteria.is_empty() {
+            Warning::RubricUnclear
+        } else {
+            Warning::RubricLinesUnread
+        };
+        progress.warn(&warning(task.unread_lines.clone()));
+    }
     if task.prompt.is_none() {
         progress.warn(&Warning::NoPrompt);
     }

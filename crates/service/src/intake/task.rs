@@ -127,10 +127,13 @@ impl IntakeService {
         let leaks =
             self.leaks_among(submission, &[&prompt[..], &references].concat(), deliverable).await?;
         problems.extend(leaks.into_iter().take(LISTED_MAX).map(|path| ("has-deliverable", path)));
-        let listed = task
-            .rubric_json
-            .as_ref()
-            .and_then(|it| serde_json::from_str::<Vec<serde::de::IgnoredAny>>(it).ok());
+        let rubric =
+            attestry_task::rubric::of_task(task.rubric_json.as_deref(), task.rubric.as_deref());
+        problems.extend(
+            (rubric.has_points && rubric.criteria.is_empty())
+                .then(|| ("rubric-unclear", String::new())),
+        );
+        let listed = Some(rubric.criteria).filter(|it| rubric.has_points || it.len() > 1);
         Ok(Some(TaskCheck {
             prompt_files: prompt
                 .iter()

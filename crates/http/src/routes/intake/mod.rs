@@ -4,3 +4,4 @@ pub mod beforehand;
 pub(super) mod decisions;
 pub mod files;
 pub mod submissions;
+pub(super) mod task;
