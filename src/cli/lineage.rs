@@ -2,7 +2,9 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
-use attestry_api::releases::uses::{LineageInfo, ReleaseLineage, ReleaseName, UseInfo};
+use attestry_api::releases::uses::{
+    LineageInfo, ReleaseLineage, ReleaseName, UseInfo, names_grader, run_of,
+};
 use attestry_client::{Client, write};
 use attestry_export::lineage::{Lineage, Place, TITLES, lineage_file};
 use attestry_terminal::{describe_release, describe_use, plain, print_lineage};
@@ -132,7 +134,11 @@ impl Drawn {
         let release = self.release(&used.release);
         let name = (used.key.clone(), used.run.clone());
         let run = self.runs.iter().position(|known| *known == name).unwrap_or_else(|| {
-            let detail = format!("{} of {}", used.kind, used.model);
+            let detail = if names_grader(&used.kind, &used.run, &used.model) {
+                used.model.clone()
+            } else {
+                format!("{} of {}", used.kind, used.model)
+            };
             self.lineage.runs.push(Place { label: used.run.clone(), detail });
             self.runs.push(name);
             self.runs.len() - 1
@@ -167,8 +173,24 @@ impl Drawn {
 /// A [`Failure`] if nobody stated such a run, or it is not for this key.
 async fn used_by(client: &Client, kind: &str, name: &str) -> Result<Vec<Touched>, Failure> {
     let mut touched = Vec::new();
-    let mut uses = if kind == "run" { client.uses(name).await? } else { client.all_uses().await? };
-    uses.retain(|used| kind == "run" || used.model.to_lowercase() == name.trim().to_lowercase());
+    let mut uses = client.all_uses().await?;
+    let is_sought = |used: &UseInfo| {
+        if kind == "run" {
+            used.run == name
+        } else {
+            used.model.to_lowercase() == name.trim().to_lowercase()
+        }
+    };
+    let runs = Vec::from_iter(
+        uses.iter()
+            .filter(|it| is_sought(it) || kind == "run" && run_of(&it.run) == name)
+            .map(|it| (it.key.clone(), run_of(&it.run).to_owned())),
+    );
+    uses.retain(|it| {
+        is_sought(it)
+            || names_grader(&it.kind, &it.run, &it.model)
+                && runs.contains(&(it.key.clone(), run_of(&it.run).to_owned()))
+    });
     for used in uses {
         let mut submissions = used.only.clone().unwrap_or_default();
         if used.only.is_none() {

@@ -136,6 +136,8 @@ pub struct Findings {
     pub trained_models: Vec<(String, String)>,
     /// How many evaluations recipients reported.
     pub evaluations: usize,
+    /// How many judge models and experts they named as recipients.
+    pub graders: usize,
     /// Whether a restore may have lost records of access.
     pub has_lost_records: bool,
     /// The submissions that stay in quarantine, if the case erased nothing.
@@ -254,6 +256,7 @@ impl Certificate {
             (found.exports, "export", " in an audit pack"),
             (found.trained_models.len(), "model", " trained on it"),
             (found.evaluations, "evaluation", ""),
+            (found.graders, "grader", " (model or expert) named by recipients"),
         ];
         let exposure = exposure.into_iter().filter(|(count, ..)| *count > 0);
         let exposure =

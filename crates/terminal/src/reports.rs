@@ -50,8 +50,13 @@ pub fn describe_release(release: &ReleaseName) -> String {
 /// A usage record on one line.
 pub fn describe_use(used: &UseInfo) -> String {
     let UseInfo { run, kind, model, used_at, key, index, .. } = used;
+    let what = if attestry_api::releases::uses::names_grader(kind, run, model) {
+        "shared for grading with".to_owned()
+    } else {
+        format!("{kind} of")
+    };
     format!(
-        "run {}: {kind} of {}, {used_at}, by the holder of {key}, entry {index}",
+        "run {}: {what} {}, {used_at}, by the holder of {key}, entry {index}",
         plain(run),
         plain(model)
     )

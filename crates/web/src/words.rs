@@ -448,7 +448,7 @@ mod tests {
         add("removal-means", RecipientState::ALL.iter().map(|it| it.as_str()).collect());
         add("disposition", vec!["suspended", "recalled", "superseded"]);
         add("disposition-means", vec!["suspended", "recalled", "superseded"]);
-        add("run", RunKind::ALL.iter().map(|it| it.as_str()).collect());
+        add("run", RunKind::ALL.iter().map(|it| it.as_str()).chain(["recipient"]).collect());
         add("use-kind", RunKind::ALL.iter().map(|it| it.as_str()).collect());
         add("member", words::Role::ALL.iter().map(|it| it.as_str()).collect());
         add("member-may", words::Role::ALL.iter().map(|it| it.as_str()).collect());
@@ -497,12 +497,12 @@ mod tests {
             ("view-task", "prompt reference rubric omit guessed-prompt guessed-rubric"),
             (
                 "task-gap",
-                "no-prompt no-attachment missing-file has-deliverable rubric-visible rubric-in-prompt",
+                "no-prompt no-attachment missing-file has-deliverable rubric-visible rubric-in-prompt rubric-unclear",
             ),
             ("reader", "crashed out-of-memory out-of-time answer-too-large invalid-answer"),
             ("view-from", "reviewer second-pass"),
             ("activity", "received second-reader previewed downloaded read"),
-            ("activity", "trained exported exported-records evaluated opened"),
+            ("activity", "trained graded exported exported-records evaluated opened"),
             ("deleted", "not-requested paused outstanding confirmed remains"),
             ("document", "letter sample internal"),
         ] {

@@ -141,6 +141,10 @@ pub(super) fn overview(document: &mut Document, dossier: &Dossier, people: &Peop
         rows.push(("Staff who signed", people.appointments.iter().map(line).collect()));
     }
     rows.push(("Received by", recipients(dossier, people)));
+    if !people.graders.is_empty() {
+        let lines = people.graders.iter().map(|(name, index)| format!("{name} (entry {index})"));
+        rows.push(("Graders that recipients named", lines.collect()));
+    }
     let rows = rows.into_iter().map(|(label, items)| (label, cell(&items, absent)));
     pairs(document, "Who attested, reviewed and received the submission", rows);
 }

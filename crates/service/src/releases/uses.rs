@@ -49,6 +49,14 @@ pub struct UseTold {
     pub said: Use,
 }
 
+impl UseTold {
+    /// Whether it names a judge or an expert as a recipient, instead of a model that was run.
+    pub(crate) fn names_grader(&self) -> bool {
+        let Use { kind, run, model, .. } = &self.said;
+        attestry_api::releases::uses::names_grader(kind.as_str(), run.as_str(), model.as_str())
+    }
+}
+
 pub use attestry_drafting::uses::{NamedError, named_members};
 
 /// A release that lists a submission, and where it arrived.

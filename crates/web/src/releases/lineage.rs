@@ -141,7 +141,10 @@ async fn uses_named(
         let Some(last) = page.last() else { break };
         before = last.index;
         found.extend(page.into_iter().filter(|it| {
-            it.said.run.as_str() == name || it.said.model.as_str().to_lowercase() == model
+            it.said.run.as_str() == name
+                || super::used::kind_of(&it.said) == "recipient"
+                    && attestry_api::releases::uses::run_of(it.said.run.as_str()) == name
+                || it.said.model.as_str().to_lowercase() == model
         }));
     }
     found.truncate(USES_MAX as usize);
@@ -305,7 +308,7 @@ impl Drawing {
         let name = (*by, said.run.to_string());
         let known = self.runs.iter().position(|known| *known == name);
         let run = known.unwrap_or_else(|| {
-            let detail = format!("{} {}", f.word("run", said.kind.as_str()), said.model);
+            let detail = format!("{} {}", f.word("run", super::used::kind_of(said)), said.model);
             self.drawn.runs.push(Place { label: name.1.clone(), detail });
             self.runs.push(name);
             self.runs.len() - 1

@@ -57,6 +57,16 @@ pub(super) struct Run {
     pub by_name: Option<String>,
 }
 
+/// The word for a use in the `run-` messages.
+pub(super) fn kind_of(said: &attestry_proof::payload::consumer::Use) -> &'static str {
+    let kind = said.kind.as_str();
+    if attestry_api::releases::uses::names_grader(kind, said.run.as_str(), said.model.as_str()) {
+        "recipient"
+    } else {
+        kind
+    }
+}
+
 impl Run {
     pub(super) fn of(f: &Frame, reader: &KeyRecord, told: &UseTold) -> Self {
         let UseTold { index, by, release, said } = told;
@@ -64,7 +74,7 @@ impl Run {
         Self {
             index: index.0,
             name: said.run.to_string(),
-            kind: said.kind.as_str(),
+            kind: kind_of(said),
             model: said.model.to_string(),
             at: f.time(said.used_at.unix_seconds()),
             program: release.program.clone(),

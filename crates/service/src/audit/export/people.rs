@@ -67,6 +67,7 @@ impl AuditService {
             );
         }
         Ok(People {
+            graders: self.graders_of(dossier).await?,
             second_readings,
             end_clients,
             questions,
@@ -239,6 +240,34 @@ impl AuditService {
             holders.insert(key.to_string(), holder);
         }
         Ok(holders)
+    }
+
+    /// The judges and experts that consumers named as recipients, for the readers who may see reported uses.
+    async fn graders_of(
+        &self,
+        Dossier { index, .. }: &Dossier,
+    ) -> Result<BTreeMap<String, u64>, ServiceError> {
+        let (mut graders, mut before) = (BTreeMap::new(), LeafIndex(index.size));
+        if !matches!(index.reader, Reader::Legal | Reader::Auditor) {
+            return Ok(graders);
+        }
+        loop {
+            let of = attestry_store::releases::uses::UsesOf::Submission(index.subject.0);
+            let page = self
+                .kernel
+                .ledger
+                .uses()
+                .uses(of, None, before, attestry_platform::limits::USES_MAX)
+                .await?;
+            let Some(last) = page.last() else { return Ok(graders) };
+            before = last.index;
+            for used in self.releases.tell_uses(page).await?.iter().filter(|it| it.names_grader()) {
+                graders.insert(
+                    format!("{}, for release {}", used.said.model, used.release.version),
+                    used.index.0,
+                );
+            }
+        }
     }
 
     /// Each key that downloaded a release within the first `size` entries, with the time of its first download that counts.

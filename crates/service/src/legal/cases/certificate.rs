@@ -382,7 +382,10 @@ impl LegalService {
     }
 
     /// A recipient who is also a contractor is not named: they may have submitted the content.
-    async fn recipient_name(&self, key: Thumbprint) -> Result<Option<String>, ServiceError> {
+    pub(super) async fn recipient_name(
+        &self,
+        key: Thumbprint,
+    ) -> Result<Option<String>, ServiceError> {
         let Some(person) = self.kernel.key(key).await?.person else { return Ok(None) };
         let keys = self.kernel.ledger.people().keys_of(person).await?;
         if keys.iter().any(|key| key.roles.contains(Role::Contractor)) {

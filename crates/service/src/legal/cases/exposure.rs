@@ -2,7 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use attestry_api::legal::matters::{Activity, Deletion, ExposureRow};
+use attestry_api::{
+    legal::matters::{Activity, Deletion, ExposureRow},
+    releases::uses::{names_grader, run_of},
+};
 use attestry_proof::{
     key::Thumbprint,
     payload::{
@@ -45,6 +48,8 @@ enum Party {
     /// By their newest key.
     Member(Thumbprint),
     Provider(String),
+    /// A judge or an expert, with the key of the consumer who named them.
+    Grader(String, Thumbprint),
 }
 
 #[derive(Default)]
@@ -142,6 +147,13 @@ impl LegalService {
             let RowKey { activity, party, release, model, run } = key.clone();
             let (who, roles) = match party {
                 Party::Provider(name) => (name, Vec::new()),
+                Party::Grader(name, key) => (
+                    format!(
+                        "{name}, for {}",
+                        self.recipient_name(key).await?.unwrap_or_else(|| "a recipient".to_owned())
+                    ),
+                    Vec::new(),
+                ),
                 Party::Member(key) => {
                     let roles = self
                         .kernel
@@ -308,10 +320,18 @@ impl LegalService {
                     } else {
                         Activity::Evaluated
                     };
-                    let key = RowKey {
-                        model: Some(report.model.to_string()),
-                        run: Some(report.run.to_string()),
-                        ..row(activity, self.member(issuer).await?)
+                    let (party, run, model) =
+                        (self.member(issuer).await?, report.run.as_str(), report.model.as_str());
+                    let key = match names_grader(report.kind.as_str(), run, model) {
+                        true => RowKey {
+                            run: Some(run_of(run).to_owned()),
+                            ..row(Activity::Graded, Party::Grader(model.to_owned(), issuer))
+                        },
+                        false => RowKey {
+                            model: Some(model.to_owned()),
+                            run: Some(run.strip_suffix("/started").unwrap_or(run).to_owned()),
+                            ..row(activity, party)
+                        },
                     };
                     exposure.statements.extend((!used.is_empty()).then(|| statement(false)));
                     exposure.add(key, used, report.used_at.unix_seconds());

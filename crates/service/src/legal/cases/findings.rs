@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet, btree_map::Entry};
 
+use attestry_api::releases::uses::run_of;
 use attestry_export::erasure::{Erasure, Findings};
 use attestry_proof::{
     hash::Hash,
@@ -231,6 +232,7 @@ impl LegalService {
     ) -> Result<(), ServiceError> {
         let submissions: HashSet<Uuid> = targets.iter().map(|it| it.submission).collect();
         let (mut affected, mut models) = (BTreeMap::new(), BTreeSet::new());
+        let (mut evaluations, mut graders) = (BTreeSet::new(), BTreeSet::new());
         let mut before = LeafIndex(u64::MAX);
         loop {
             let page =
@@ -238,7 +240,7 @@ impl LegalService {
             let Some(last) = page.last() else { break };
             before = last.index;
             for run in self.releases.tell_uses(page).await? {
-                let release = run.release;
+                let release = &run.release;
                 let members: &Vec<Uuid> = match affected.entry(release.id) {
                     Entry::Occupied(known) => known.into_mut(),
                     Entry::Vacant(new) => new.insert(
@@ -261,11 +263,22 @@ impl LegalService {
                             format!("{} {}", release.program, release.version),
                         ));
                     }
-                    RunKind::Evaluation => found.evaluations += 1,
+                    RunKind::Evaluation if run.names_grader() => {
+                        graders.insert((run.by, run.said.model.to_string()));
+                    }
+                    RunKind::Evaluation => {
+                        evaluations.insert((
+                            run.by,
+                            release.id,
+                            run_of(run.said.run.as_str()).to_owned(),
+                            run.said.model.to_string(),
+                        ));
+                    }
                 }
             }
         }
         found.trained_models.extend(models);
+        (found.evaluations, found.graders) = (evaluations.len(), graders.len());
         Ok(())
     }
 }

@@ -65,6 +65,7 @@ exposure-model = Modell
 exposure-run = Lauf
 activity-received = In einem Release erhalten
 activity-trained = Ein Modell damit trainiert
+activity-graded = Als Empfänger benannt, um Ergebnisse daran zu messen
 activity-evaluated = Ein Modell damit evaluiert
 activity-second-reader = Den Text als Zweitleser erhalten
 activity-exported = Ein Audit-Paket mit den Dateien exportiert

@@ -33,6 +33,7 @@ release-runs = Erfasste Nutzungen
 release-runs-none = Niemand hat eine Nutzung angegeben, die Sie sehen können.
 run-training = Training von
 run-evaluation = Evaluierung von
+run-recipient = zur Bewertung weitergegeben an
 run-all = alle Einreichungen darin
 run-only = { $count ->
     [one] { $count } der Einreichungen darin

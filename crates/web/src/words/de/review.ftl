@@ -180,6 +180,7 @@ task-gap-no-attachment = Die Anweisung erwähnt einen Anhang, aber es gibt keine
 task-gap-missing-file = Die Anweisung nennt eine Datei, die fehlt:
 task-gap-has-deliverable = Ein Agent bekäme eine Datei, die das Arbeitsergebnis ganz oder teilweise enthält:
 task-gap-rubric-visible = Ein Agent bekäme eine Datei, die wie ein Bewertungsraster heißt:
+task-gap-rubric-unclear = Das Bewertungsraster lässt sich nicht werten, weil seine Punkte unklar sind.
 task-gap-rubric-in-prompt = Die Anweisung scheint ein Bewertungsraster zu enthalten.
 review-accept-sign = Annehmen und signieren
 review-accept-details = Erst den ganzen Datensatz ansehen

@@ -65,6 +65,7 @@ exposure-model = Model
 exposure-run = Run
 activity-received = Received it in a release
 activity-trained = Trained a model on it
+activity-graded = Named as a recipient, to grade against it
 activity-evaluated = Evaluated a model on it
 activity-second-reader = Received its text as the second reader
 activity-exported = Exported an audit pack with the files

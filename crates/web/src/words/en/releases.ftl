@@ -33,6 +33,7 @@ release-runs = Recorded uses
 release-runs-none = There are no recorded uses that you can view.
 run-training = training of
 run-evaluation = evaluation of
+run-recipient = shared for grading with
 run-all = all submissions
 run-only = { $count ->
     [one] { $count } submission

@@ -180,6 +180,7 @@ task-gap-no-attachment = The prompt mentions an attachment, but there is none.
 task-gap-missing-file = The prompt mentions a file that is missing:
 task-gap-has-deliverable = An agent would get a file that contains the deliverable, or part of it:
 task-gap-rubric-visible = An agent would get a file that is named like a rubric:
+task-gap-rubric-unclear = The rubric cannot be scored, because its points are unclear.
 task-gap-rubric-in-prompt = The prompt seems to contain a rubric.
 review-accept-sign = Accept and sign
 review-accept-details = See the full record first
