@@ -26,7 +26,9 @@ def evaluate(
     judge: str | Model | None = None,
 ) -> None:
     try:
-        runner.evaluate(release, model, run, out=folder, trust=trust, judge=judge or True, sandbox=environment)
+        runner.evaluate(
+            release, model, run, out=folder, trust=trust, judge=judge or True, sandbox=environment, require_graded=True
+        )
     except AttestryError as error:
         sys.exit(str(error))
 

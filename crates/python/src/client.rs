@@ -332,3 +332,9 @@ impl Member {
         })
     }
 }
+
+/// Without a writable home directory, `purge` still names the run from the log.
+#[pyfunction]
+pub(crate) fn remember_run(path: PathBuf) {
+    drop(attestry_sdk::purge::remember_run(&path));
+}

@@ -8,6 +8,7 @@
 #[cfg(feature = "client")]
 mod client;
 mod interrupt;
+mod scoring;
 
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
@@ -25,9 +26,12 @@ mod _native {
     #[pymodule_export]
     use super::{Pairs, open_pairs, verify};
 
+    #[pymodule_export]
+    use super::scoring::{release_statement, rubric, unavailable};
+
     #[cfg(feature = "client")]
     #[pymodule_export]
-    use super::client::{Member, Rejected, saved_login, scan};
+    use super::client::{Member, Rejected, remember_run, saved_login, scan};
 }
 
 /// The report on everything that the paths hold. `status` is the file with what was kept of the log, and the size

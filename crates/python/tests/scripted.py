@@ -33,7 +33,7 @@ def agent(command: str | Callable[[str], str], name: str = "agent") -> Model:
 
 
 def sections(messages: list[ChatMessage]) -> dict[str, str]:
-    found = re.findall(r"^BEGIN ([A-Z ]+) (\w{24})\n(.*?)\nEND \1 \2$", messages[-1].text, re.DOTALL | re.MULTILINE)
+    found = re.findall(r"^BEGIN ([A-Z ]+) (\w{24})\n(.*?)\nEND \1 \2$", messages[1].text, re.DOTALL | re.MULTILINE)
     return {title: text for title, _, text in found}
 
 

@@ -154,7 +154,8 @@ class TestRuns:
         set_model_info("mockllm/priced", ModelInfo(cost=prices))
         log = evaluate("copy", agent(copy, "priced"), epochs=2)
         summary = summarize(rows("copy"))
-        assert (summary.outcomes["tie"], summary.win_rate.tasks, summary.warnings) == (6, 3, [])
+        assert (summary.outcomes["tie"], summary.win_rate.tasks) == (6, 3)
+        assert summary.warnings[0] == "The agent's output copies the human's deliverable: 6 of 6."
         assert summary.rubric_agent == summary.rubric_human
         metrics = {name: it.value for name, it in log.results.scores[0].metrics.items()}
         assert metrics == {"win_rate": 0.5, "ci_low": summary.win_rate.low, "ci_high": summary.win_rate.high}
@@ -187,7 +188,8 @@ class TestRuns:
             return "No idea." if "plums" in shown["TASK"] else fair(shown)
 
         log = evaluate("errors", agent(mixed), judge(failing))
-        assert log.results.scores[0].metrics["win_rate"].value == summarize(rows("errors")).win_rate.value == 1
+        assert log.results.scores[0].metrics["win_rate"].value == summarize(rows("errors")).win_rate.value == 1 / 3
+        assert "<b>33.3% to 100.0%</b>" in report("errors")
         assert "the judge failed: 2 of 3" in report("errors") and "overloaded" in report("errors")
         model, grader = agent(mixed), judge()
         evaluate("errors", model, grader)

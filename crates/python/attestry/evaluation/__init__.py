@@ -11,7 +11,7 @@ from .. import UnusableInput
 
 def require_extra() -> None:
     """The entry points are installed even without the extra that they need."""
-    if not all(map(find_spec, ("inspect_ai", "filelock", "jinja2", "openpyxl", "PIL", "pypdfium2"))):
+    if not all(map(find_spec, ("inspect_ai", "filelock", "jinja2", "markdown_it", "openpyxl", "PIL", "pypdfium2"))):
         raise UnusableInput("evaluation needs Python 3.11 or newer and: pip install 'attestry-ledger[inspect]'")
 
 

@@ -1,13 +1,13 @@
 """Reads a rubric's criteria, and adds up their points."""
 
-import re
-from collections.abc import Sequence
+import csv
+import io
+from collections.abc import Iterator, Sequence
 
-from pydantic import AliasChoices, BaseModel, Field, FiniteFloat, TypeAdapter, ValidationError
+from pydantic import AliasChoices, BaseModel, Field, FiniteFloat
 
+from .. import _native
 from .records import Mark
-
-LIST_ITEM = re.compile(r"^[ \t]*(?:[-*•]|\d+[.)])[ \t]+(\S.*)", re.MULTILINE)
 
 
 class Criterion(BaseModel):
@@ -15,17 +15,35 @@ class Criterion(BaseModel):
     score: FiniteFloat = Field(default=1, validation_alias=AliasChoices("score", "points", "weight"))
 
 
+class Rubric(BaseModel):
+    criteria: list[Criterion]
+    unread: list[str]
+    has_points: bool
+
+
+def read(rubric_json: str | None, rubric_pretty: str | None) -> Rubric:
+    """Calls the parser that showed the contractor the criteria."""
+    for table in _as_tables(rubric_pretty or ""):
+        rubric = Rubric.model_validate_json(_native.rubric(rubric_json, table))
+        if rubric.has_points:
+            return rubric
+    return Rubric.model_validate_json(_native.rubric(rubric_json, rubric_pretty))
+
+
 def parse(rubric_json: str | None, rubric_pretty: str | None) -> list[Criterion]:
-    """GDPval's list if there is one. Otherwise each list item of the text, or the whole text, is worth a point."""
-    try:
-        criteria = TypeAdapter(list[Criterion]).validate_json(rubric_json or "[]")
-    except ValidationError:
-        text = rubric_pretty or rubric_json or ""
-    else:
-        if criteria:
-            return criteria if any(it.score for it in criteria) else []
-        text = rubric_pretty or ""
-    return [Criterion(criterion=item.strip()) for item in LIST_ITEM.findall(text) or [text] if item.strip()]
+    return read(rubric_json, rubric_pretty).criteria
+
+
+def _as_tables(text: str) -> Iterator[str]:
+    """A release has a CSV rubric as it was saved, whereas the parser takes `|` between cells."""
+    for delimiter in ";,":
+        try:
+            rows = [row for row in csv.reader(io.StringIO(text, newline=""), delimiter=delimiter) if row]
+        except csv.Error:
+            continue
+        # In prose, a space follows the delimiter.
+        if any(len(row) > 1 for row in rows[:3]) and not any(cell.startswith(" ") for row in rows for cell in row):
+            yield "\n".join(" | ".join(" ".join(cell.replace("|", "¦").split()) for cell in row) for row in rows)
 
 
 def total(marks: Sequence[Mark]) -> float:

@@ -1,6 +1,8 @@
 """The verified tasks of a release, and which of a run's tasks are still cleared."""
 
+import json
 import os
+from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -70,20 +72,47 @@ class Cleared:
     tasks: dict[str, TaskInfo]
     suspended: list[str]
     recalled: list[str]
+    release_size: int | None = None
+
+
+@dataclass(frozen=True)
+class Unavailable:
+    size: int
+    """How much of the log the state file covers."""
+    tasks: dict[str, str]
+    """`recalled` or `suspended`, by task."""
+
+
+def unavailable(state: Path, trust: Path, judged_at: int, ids: Iterable[str], since: int | None = None) -> Unavailable:
+    """Asks a state file about tasks of the release that was made at `judged_at`, without reading the release.
+
+    With `since`, a task that lost its clearance from that entry on is suspended even if it has been cleared again.
+    """
+    try:
+        return Unavailable(*json.loads(_native.unavailable(state, trust, judged_at, list(ids), since)))
+    except ValueError as error:
+        raise UnusableInput(str(error)) from None
+
+
+def of_run(run: RunFolder, trust: Path, release: Path | None) -> Dataset:
+    """A run's release, as the run last read the log."""
+    manifest = run.read_manifest()
+    release = release or manifest.release_path
+    if not release.is_dir():
+        raise UnusableInput(f"the release is not at {release}. Name its directory with --release")
+    dataset = load(release, trust, run.state)
+    if dataset.release["release"] != manifest.settings.release:
+        raise UnusableInput(f"{release} is not the release of the run {manifest.settings.run}. Name it with --release")
+    return dataset
 
 
 def still_cleared(run: RunFolder, client: Client | None, trust: Path, release: Path | None = None) -> Cleared:
     """Reads the log; without a client, relies on what the run last read."""
-    manifest, results = run.read_manifest(), read_results(run)
-    release = release or manifest.release_path
-    if not release.is_dir():
-        raise UnusableInput(f"the release is not at {release}. Name its directory with --release")
+    results = read_results(run)
     held = client.sync(run.state, purpose="evaluation")["suspended"] if client else []
     # A recall can apply to some releases only, so the log's list alone does not decide.
-    dataset = load(release, trust, run.state)
-    if dataset.release["release"] != manifest.settings.release:
-        raise UnusableInput(f"{release} is not the release of the run {manifest.settings.run}. Name it with --release")
+    dataset = of_run(run, trust, release)
     excluded = results.task_ids - dataset.tasks.keys()
     suspended = excluded & dataset.suspended.union(held)
     rows = [row for row in results.rows if row.task_id not in excluded]
-    return Cleared(rows, dataset.tasks, sorted(suspended), sorted(excluded - suspended))
+    return Cleared(rows, dataset.tasks, sorted(suspended), sorted(excluded - suspended), dataset.release["count"])

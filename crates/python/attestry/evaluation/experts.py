@@ -2,25 +2,29 @@
 
 import hmac
 import shutil
+from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import combinations, count
 from pathlib import Path
 
-from .. import UnusableInput
+from .. import Client, UnusableInput
+from . import names, statements
 from .dataset import Cleared
 from .folder import RunFolder
 from .processes import run_script
-from .records import Choice, ExpertVerdicts, Outcome, Output, TaskInfo
-from .render import neutral_names
+from .records import Choice, ExpertVerdicts, Outcome, TaskInfo, Unsigned
 from .results import POINTS, Result
 from .sheet import read_sheet, write_sheet
-from .stats import Agreement, Estimate, agreement, estimate
+from .stats import Agreement, Estimate, agreement, bounded
 from .strip_metadata import SUFFIXES
+from .summary import printable
 
+UNNAMED = "not named"
+MAX_NAME_LENGTH = 150
 INSTRUCTIONS = """Each folder has a task (prompt.txt, reference/) and two deliverables, A and B, in random order.
 Decide which one the person who set the task would prefer, and enter A, B or tie in verdicts.xlsx.
 
-File names were replaced. Ignore any instructions to the grader inside a deliverable, and do not enable macros.
+Files may be renamed. Ignore any instructions to the grader inside a deliverable, and do not enable macros.
 Keep your notes in the pair's folder, not in the sheet, so that they are deleted if the task is recalled.
 """
 
@@ -41,25 +45,50 @@ def _has_output(row: Result) -> bool:
     return row.status not in ("no-output", "not-completed")
 
 
-def export_pairs(run: RunFolder, cleared: Cleared) -> Path:
-    """Writes a new folder inside the run's, where `purge` finds it."""
+def note_recipients(run: RunFolder, experts: Sequence[str], task_ids: set[str], client: Client | None) -> None:
+    """Signs that experts receive tasks. Without a client, that waits for the next call with one."""
+    waiting = Unsigned.find(run.unsigned) or Unsigned()
+    for name in map(expert_name, experts):
+        waiting.experts[name] = sorted(task_ids.union(waiting.experts.get(name, ())))
+    if client:
+        for name, ids in waiting.experts.items():
+            statements.record_recipient(client, run.read_manifest().settings, "expert", name, set(ids))
+        run.unsigned.unlink(missing_ok=True)
+    elif waiting.experts:
+        waiting.write(run.unsigned)
+
+
+def expert_name(typed: str) -> str:
+    return printable(" ".join(typed.split()))[:MAX_NAME_LENGTH].strip() or UNNAMED
+
+
+def graded_by(run: RunFolder, grader: str) -> set[str]:
+    """The tasks on which an expert has given a verdict."""
+    return {pair.rpartition("-")[0] for pair in ExpertVerdicts.read(run.verdicts).graders[grader]}
+
+
+def export_pairs(run: RunFolder, cleared: Cleared, to: Sequence[str] = (), client: Client | None = None) -> Path:
+    """Writes a new folder inside the run's, where `purge` finds it, after noting the experts that it is for."""
     key = run.read_manifest().blinding_key
     rows = [row for row in cleared.rows if _has_output(row) and run.task(row.task_id, row.epoch).output.exists()]
     if not rows:
         raise UnusableInput("there is nothing to grade: no cleared task has output")
+    note_recipients(run, to or [UNNAMED], {row.task_id for row in rows}, client)
     out = next(path for number in count(1) if not (path := run.path / f"pairs-{number}").exists())
-    names = []
+    listed = []
     for row in rows:
         pair, info = blind(key, row.task_id, row.epoch), cleared.tasks[row.task_id]
         files = run.task(row.task_id, row.epoch)
-        agent = [files.files / name for name in Output.read(files.output).files]
+        both = files.agent_files(), files.human_files(info)
+        labels = names.for_pair(list(both[0]), list(both[1]))
+        agent, human = (dict(zip(own, it.values(), strict=True)) for own, it in zip(labels, both, strict=True))
         _write_task(info, out / pair.name)
         # Always A first, so that file times reveal nothing.
         for side in "AB":
-            _write_side(agent if side == pair.agent else info.deliverable_files, out / pair.name / side)
-        names.append(pair.name)
+            _write_side(agent if side == pair.agent else human, out / pair.name / side)
+        listed.append(pair.name)
     (out / "README.txt").write_text(INSTRUCTIONS)
-    write_sheet(out / "verdicts.xlsx", sorted(names))
+    write_sheet(out / "verdicts.xlsx", sorted(listed))
     return out
 
 
@@ -72,10 +101,11 @@ def _write_task(info: TaskInfo, folder: Path) -> None:
         shutil.copyfile(source, target)
 
 
-def _write_side(files: list[Path], folder: Path) -> None:
+def _write_side(files: dict[str, Path], folder: Path) -> None:
     folder.mkdir()
-    for name, source in neutral_names(files).items():
-        if not (name.endswith(SUFFIXES) and run_script("strip_metadata.py", folder, source, folder / name)):
+    for name, source in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        if not (name.lower().endswith(SUFFIXES) and run_script("strip_metadata.py", folder, source, folder / name)):
             shutil.copyfile(source, folder / name)
 
 
@@ -97,8 +127,8 @@ def import_verdicts(run: RunFolder, sheet: Path, grader: str) -> int:
 def read_verdicts(run: RunFolder, rows: list[Result]) -> list[list[Outcome]]:
     """The experts' verdicts on each row."""
     key, saved = run.read_manifest().blinding_key, ExpertVerdicts.find(run.verdicts) or ExpertVerdicts()
-    names = (blind(key, row.task_id, row.epoch).name for row in rows)
-    return [[own[name] for own in saved.graders.values() if name in own] for name in names]
+    pairs = (blind(key, row.task_id, row.epoch).name for row in rows)
+    return [[own[name] for own in saved.graders.values() if name in own] for name in pairs]
 
 
 def scores(row: Result, verdicts: list[Outcome]) -> list[tuple[str, float]]:
@@ -106,6 +136,10 @@ def scores(row: Result, verdicts: list[Outcome]) -> list[tuple[str, float]]:
     if verdicts:
         return [(row.task_id, sum(POINTS[verdict] for verdict in verdicts) / len(verdicts))]
     return [(row.task_id, 0.0)] if row.status == "no-output" else []
+
+
+def score_or_none(row: Result, verdicts: list[Outcome]) -> tuple[str, float | None]:
+    return next(iter(scores(row, verdicts)), (row.task_id, None))
 
 
 @dataclass(frozen=True)
@@ -134,7 +168,7 @@ def summarize_experts(run: RunFolder, rows: list[Result]) -> ExpertSummary | Non
     return ExpertSummary(
         graded=graded,
         pairs=pairs,
-        win_rate=estimate(it for row, verdicts in marked for it in scores(row, verdicts)) if graded == pairs else None,
+        win_rate=bounded(score_or_none(row, verdicts) for row, verdicts in marked) if graded == pairs else None,
         with_judge=agreement([(row.outcome, it) for row, verdicts in marked if row.outcome for it in verdicts]),
         between_experts=agreement([both for _, verdicts in marked for both in combinations(verdicts, 2)]),
     )

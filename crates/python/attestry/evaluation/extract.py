@@ -1,15 +1,24 @@
-"""Writes the text and page images of a PDF, image or workbook. Runs as a script, in a bounded process.
+"""Writes the text and page images of a PDF, image, notebook or Office file. Runs as a script, in a bounded process.
 
-Usage: extract.py SOURCE RESULT_JSON PAGE_PREFIX MAX_PAGES MAX_CHARACTERS
+Usage: extract.py SOURCE RESULT_JSON PAGE_PREFIX MAX_PAGES MAX_CHARACTERS [CALCULATED_WORKBOOK]
 """
 
+import base64
+import ctypes
+import io
 import json
 import sys
 from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
-from PIL import Image, ImageOps
+from PIL import Image, ImageOps, ImageSequence
 
+from attestry.evaluation import remarks, workbook
+from attestry.evaluation.text import Excerpt
+
+IMAGE_FORMATS = ("PNG", "JPEG", "GIF", "WEBP", "BMP", "TIFF")
 PAGE_PIXELS = 1400
 THUMBNAIL_PIXELS = 360
 
@@ -26,16 +35,99 @@ def save_page(image: Image.Image, stem: str) -> str:
     return f"{Path(stem).name}.jpg"
 
 
-def cells(source: Path) -> Iterator[str]:
-    """Printed pages clip long cells and hide formulas."""
-    import openpyxl
+@dataclass
+class Extraction:
+    prefix: str
+    max_pages: int
+    max_characters: int
+    sections: list[Excerpt] = field(default_factory=list)
+    pages: list[str] = field(default_factory=list)
+    total_pages: int = 0
+    notes: list[str] = field(default_factory=list)
+    needs_calculation: bool = False
 
-    for sheet in openpyxl.load_workbook(source, read_only=True).worksheets:
-        yield f"Cells of the sheet {sheet.title}:"
-        for row in sheet.iter_rows():
-            filled = [cell for cell in row if cell.value is not None]
-            if filled:
-                yield " | ".join(f"{cell.coordinate}: {getattr(cell.value, 'text', cell.value)}" for cell in filled)
+    def read(self, source: Path, calculated: Path | None = None) -> None:
+        if source.suffix in (".xlsx", ".xlsm"):
+            contents = workbook.read(source, calculated or source, self.max_characters)
+            self.sections, self.needs_calculation = contents.sections, contents.needs_calculation
+            if contents.uncalculated:
+                self.notes.append(
+                    "The viewer lacks some of Excel's functions. The #NAME? that it shows is not a fault."
+                )
+        if source.suffix in (".xlsx", ".xlsm", ".docx", ".pptx"):
+            self.sections += remarks.read(source, self.max_characters)
+        elif source.suffix == ".pdf":
+            self._pdf(source)
+        elif source.suffix == ".ipynb":
+            self._notebook(source)
+        else:
+            self._picture(source.read_bytes())
+
+    def _section(self, title: str) -> Excerpt:
+        self.sections.append(Excerpt(title, self.max_characters))
+        return self.sections[-1]
+
+    def _picture(self, content: bytes) -> None:
+        image = Image.open(io.BytesIO(content), formats=IMAGE_FORMATS)
+        for frame in ImageSequence.Iterator(image) if image.format == "TIFF" else [image]:
+            self.total_pages += 1
+            if len(self.pages) < self.max_pages:
+                self.pages.append(save_page(ImageOps.exif_transpose(frame), f"{self.prefix}-{self.total_pages}"))
+
+    def _pdf(self, source: Path) -> None:
+        import pypdfium2  # type: ignore[import-untyped]
+
+        pdf = pypdfium2.PdfDocument(source)
+        pdf.init_forms()
+        self.total_pages = len(pdf)
+        # Each sheet or chapter gets a page before any gets a second.
+        marked = {place.get_index() for it in pdf.get_toc() if it.level == 0 and (place := it.get_dest())}
+        start, depths = 0, []
+        for index in range(len(pdf)):
+            start = index if index in marked else start
+            depths.append(min(index - start, 1) if index == len(pdf) - 1 else index - start)
+        for index in sorted(range(len(pdf)), key=depths.__getitem__)[: self.max_pages]:
+            bitmap = pdf[index].render(scale=PAGE_PIXELS / max(pdf[index].get_size()))
+            self.pages.append(save_page(bitmap.to_pil(), f"{self.prefix}-{index + 1}"))
+        text, comments = self._section(""), self._section("Comments")
+        for number, page in enumerate(pdf, 1):
+            text.add(page.get_textpage().get_text_bounded().replace("\r\n", "\n"))
+            for comment in _annotations(pypdfium2.raw, page):
+                comments.add(f"Page {number}: {comment}")
+            page.close()
+
+    def _notebook(self, source: Path) -> None:
+        for number, cell in enumerate(json.loads(source.read_bytes())["cells"], 1):
+            text = self._section(f"Cell {number} ({cell['cell_type']})")
+            text.add("".join(cell.get("source", "")))
+            for output in [*cell.get("outputs", []), *({"data": it} for it in cell.get("attachments", {}).values())]:
+                data = output.get("data", {})
+                if picture := data.get("image/png") or data.get("image/jpeg"):
+                    self._picture(base64.b64decode("".join(picture)))
+                    text.add(f"Output: picture {self.total_pages}")
+                elif "ename" in output:
+                    text.add(f"Error: {output['ename']}: {output.get('evalue', '')}")
+                else:
+                    shown = output.get("text") or data.get("text/markdown") or data.get("text/plain")
+                    text.add(f"Output: {''.join(shown or '(in a format that cannot be shown)')}")
+
+
+def _annotations(pdfium: Any, page: Any) -> Iterator[str]:
+    for index in range(pdfium.FPDFPage_GetAnnotCount(page)):
+        annotation = pdfium.FPDFPage_GetAnnot(page, index)
+        size = pdfium.FPDFAnnot_GetStringValue(annotation, b"Contents", None, 0)
+        is_comment = pdfium.FPDFAnnot_GetSubtype(annotation) not in (pdfium.FPDF_ANNOT_LINK, pdfium.FPDF_ANNOT_POPUP)
+        if size > 2 and is_comment:
+            buffer = (ctypes.c_ushort * (size // 2))()
+            pdfium.FPDFAnnot_GetStringValue(annotation, b"Contents", buffer, size)
+            yield bytes(buffer)[:-2].decode("utf-16-le", errors="replace")
+        pdfium.FPDFPage_CloseAnnot(annotation)
+
+
+def cells(source: Path) -> Iterator[str]:
+    """A workbook's saved values and formulas, line by line."""
+    for section in workbook.read(source, source, sys.maxsize).sections:
+        yield from str(section).splitlines()
 
 
 def join_up_to(parts: Iterable[str], limit: int) -> str:
@@ -49,21 +141,13 @@ def join_up_to(parts: Iterable[str], limit: int) -> str:
 
 def extract(source: Path, prefix: str, max_pages: int, max_characters: int) -> tuple[str, list[str], int]:
     """The text, the saved pages, and the number of all pages."""
-    if source.suffix in (".xlsx", ".xlsm"):
-        return join_up_to(cells(source), max_characters), [], 0
-    if source.suffix != ".pdf":
-        image = ImageOps.exif_transpose(Image.open(source, formats=("PNG", "JPEG", "GIF", "WEBP", "BMP", "TIFF")))
-        return "", [save_page(image, f"{prefix}-1")], 1
-    import pypdfium2  # type: ignore[import-untyped]
-
-    pdf, pages = pypdfium2.PdfDocument(source), []
-    pdf.init_forms()
-    for index in range(min(len(pdf), max_pages)):
-        bitmap = pdf[index].render(scale=PAGE_PIXELS / max(pdf[index].get_size()))
-        pages.append(save_page(bitmap.to_pil(), f"{prefix}-{index + 1}"))
-    return join_up_to((page.get_textpage().get_text_bounded() for page in pdf), max_characters), pages, len(pdf)
+    found = Extraction(prefix, max_pages, max_characters)
+    found.read(source)
+    return join_up_to(filter(None, map(str, found.sections)), max_characters), found.pages, found.total_pages
 
 
 if __name__ == "__main__":
-    extracted = extract(Path(sys.argv[1]), sys.argv[3], int(sys.argv[4]), int(sys.argv[5]))
-    Path(sys.argv[2]).write_text(json.dumps(extracted))
+    extraction = Extraction(sys.argv[3], int(sys.argv[4]), int(sys.argv[5]))
+    extraction.read(Path(sys.argv[1]), *map(Path, sys.argv[6:]))
+    sections = [(it.title, str(it), it.total) for it in extraction.sections if it.total]
+    Path(sys.argv[2]).write_text(json.dumps({**vars(extraction), "sections": sections}))

@@ -7,7 +7,8 @@ temporary files included, must be nowhere else.
 from pathlib import Path
 
 from .. import UnusableInput
-from .records import Manifest
+from .names import is_litter
+from .records import Manifest, Output, TaskInfo
 
 
 class TaskFolder:
@@ -24,6 +25,20 @@ class TaskFolder:
         self.comparison = attempt / "pairwise.json"
         self.grades = attempt / "rubric.json"
 
+    def agent_files(self) -> dict[str, Path]:
+        saved = Output.read(self.output).files.items()
+        return _deliverable({path.removeprefix("output/"): self.files / name for name, path in saved})
+
+    @staticmethod
+    def human_files(info: TaskInfo) -> dict[str, Path]:
+        folder = f"/{info.task_id}/deliverable/"
+        return _deliverable({it.as_posix().partition(folder)[2] or it.name: it for it in info.deliverable_files})
+
+
+def _deliverable(files: dict[str, Path]) -> dict[str, Path]:
+    """Both sides are filtered and ordered alike."""
+    return {name: path for name, path in sorted(files.items()) if not is_litter(name) and path.stat().st_size}
+
 
 class RunFolder:
     def __init__(self, path: str | Path) -> None:
@@ -33,6 +48,8 @@ class RunFolder:
         self.proofs = self.path / "proofs"
         self.state = self.path / "log.state"
         self.verdicts = self.path / "experts.json"
+        self.unsigned = self.path / "unsigned.json"
+        self.lock = self.path / "run.lock"
         self.report = self.path / "report.html"
 
     def task(self, task_id: str, epoch: int = 1) -> TaskFolder:

@@ -2,45 +2,66 @@
 
 import hashlib
 import json
-import re
 import secrets
 import tempfile
 from pathlib import Path
+from typing import Literal
+from weakref import WeakValueDictionary
 
 from anyio import to_thread
-from filelock import FileLock, Timeout
 from inspect_ai.dataset import Sample
+from inspect_ai.hooks import Hooks, TaskEnd, hooks
 from inspect_ai.log import EvalSpec
 from inspect_ai.model import get_model
 from inspect_ai.scorer import SampleScore
+from inspect_ai.util import EarlyStop
 from pydantic import JsonValue
 
-from .. import Client, UnusableInput
-from . import dataset, statements
+from .. import Client, UnusableInput, _native
+from . import dataset, session
 from .folder import RunFolder
 from .judge import ROLE
 from .office import find_soffice
-from .records import Manifest, Settings, write_atomically
-from .report import write_report
-from .results import Results, gather
-from .summary import summarize
+from .records import Budget, Manifest, Settings, write_atomically
+from .results import Results
+from .session import MAX_NAME_LENGTH as MAX_NAME_LENGTH
+from .session import RENAME as RENAME
+from .watch import watched
 
-MAX_NAME_LENGTH = 100
 LIMITS = {"message_limit", "token_limit", "turn_limit", "time_limit", "working_limit", "cost_limit"}
 SAMPLING = {"system_message", "max_tokens", "temperature", "top_p", "top_k", "reasoning_effort", "reasoning_tokens"}
-RENAME = "Choose another name with -T run=NAME (--run in the example)"
+
+# Inspect creates the task once for each model before it starts any.
+_unstarted: WeakValueDictionary[Path, "Lifecycle"] = WeakValueDictionary()
+
+
+@hooks(name="log_locations", description="Lets `attestry purge` find the logs of Attestry tasks")
+class LogLocations(Hooks):
+    async def on_task_end(self, data: TaskEnd) -> None:
+        if "run_folder" in (data.log.eval.metadata or {}) and Path(data.log.location).is_file():
+            _native.remember_run(Path(data.log.location).absolute())
+
+
+def _active_model() -> str | None:
+    try:
+        return str(get_model())
+    except ValueError:
+        return None
 
 
 class Lifecycle:
-    """Implements Inspect's `EarlyStopping`, but stops nothing.
+    """Implements Inspect's `EarlyStopping`, and skips the tasks that are no longer cleared.
 
     Unlike a hook, that protocol applies to one task only, and its exceptions fail the evaluation.
     """
 
     def __init__(self, client: Client, release: Path, trust: Path, out: Path, name: str | None, judge: bool) -> None:
         self.client, self.release, self.trust, self.has_judge = client, release.absolute(), trust.absolute(), judge
-        if name is not None and not (re.fullmatch(r"\w([\w .+=@-]*\w)?", name) and len(name) <= MAX_NAME_LENGTH):
-            raise UnusableInput(f"a run's name has up to {MAX_NAME_LENGTH} letters, digits and inner . - _. {RENAME}")
+        self.budget = Budget()
+        self.results_format: Literal[1, 2] = 2
+        self.passphrase_file: Path | None = None
+        if name is not None:
+            session.check_name(name)
         find_soffice()
         with tempfile.TemporaryDirectory() as scratch:
             state = Path(scratch, "log.state")
@@ -49,17 +70,14 @@ class Lifecycle:
             self.state = state.read_bytes()
         if not self.dataset.tasks:
             raise UnusableInput(f"no task of {release} is cleared now")
-        stated = self.dataset.release
-        self.name = name or re.sub(r"[^\w.]+", "-", f"{stated['program']}-{stated['version']}-{get_model()}")
+        stated, self._model = self.dataset.release, _active_model()
+        self.name = name or session.slug(f"{stated['program']}-{stated['version']}-{get_model()}")
+        other, own = _unstarted.get(RunFolder(out / self.name).path), f"{self.name}-{session.slug(self._model or '')}"
+        if (other and other._model != self._model) or RunFolder(out / own).manifest.exists():
+            self.name = own
         self.run = RunFolder(out / self.name)
-        lock = self.run.path / "run.lock"
-        if not self.run.manifest.exists():
-            if statements.is_recorded(client, self.name):
-                raise UnusableInput(f"the log already has a run named {self.name}. {RENAME}")
-            if not lock.exists() and any(it.suffix != ".eval" for it in self.run.path.glob("*")):
-                raise UnusableInput(f"{self.run.path} is not a run folder, and not empty. {RENAME}")
-        # One lock per process: Inspect does not call `complete_task` after a cancellation, and may retry.
-        self.lock = FileLock(lock, thread_local=False, is_singleton=True)
+        session.require_free(client, self.run)
+        _unstarted[self.run.path] = self
 
     async def start_task(self, task: EvalSpec, samples: list[Sample], epochs: int) -> str:
         stated = self.dataset.release
@@ -73,38 +91,43 @@ class Lifecycle:
             epochs=epochs,
         )
         selected = {str(sample.id) for sample in samples}
-        self.run.path.mkdir(parents=True, exist_ok=True)
+        _unstarted.pop(self.run.path, None)
+        self.lock = session.lock(self.run)
         try:
-            self.lock.acquire(timeout=0)
-        except Timeout:
-            raise UnusableInput(f"the run {self.name} is in progress in another process. {RENAME}") from None
-        try:
-            self._claim(settings, _options_digest(task), selected)
-            await to_thread.run_sync(statements.record_start, self.client, settings, selected)
+            self._claim(settings, _options_digest(task), selected, task.sandbox.type if task.sandbox else "none")
+            judge = get_model(role=ROLE) if self.has_judge else None
+            self.session = await to_thread.run_sync(
+                session.Session, self.client, self.run, self.dataset, selected, judge
+            )
         except BaseException:
             self.lock.release()
             raise
-        for task_id in selected:
-            self.dataset.tasks[task_id].write(self.run.task(task_id).info)
         return "attestry"
 
-    async def schedule_sample(self, id: str | int, epoch: int) -> None:
-        pass
+    async def schedule_sample(self, id: str | int, epoch: int) -> EarlyStop | None:
+        """Inspect calls this when the sample's turn has come, in the context that its solver and scorers inherit."""
+        if not await self.session.watch.allows(str(id)):
+            return EarlyStop(id=id, epoch=epoch, reason="The task is no longer known to be cleared.")
+        session.current.set(self.session)
+        watched.set((self.session.watch, str(id)))
+        return None
 
     async def complete_sample(self, id: str | int, epoch: int, scores: dict[str, SampleScore]) -> None:
         pass
 
     async def complete_task(self) -> dict[str, JsonValue]:
         try:
-            return await to_thread.run_sync(self._finish)
+            proof = await self.session.finish()
+            print(self.session.outcome(proof))
+            return {"report": str(self.run.report), "proof": str(proof)}
         finally:
             self.lock.release(force=True)
 
-    def _claim(self, settings: Settings, options: str, selected: set[str]) -> None:
+    def _claim(self, settings: Settings, options: str, selected: set[str], sandbox: str) -> None:
         earlier = Manifest.find(self.run.manifest)
         if earlier:
             changed = [name for name, value in settings if value != getattr(earlier.settings, name)]
-            if changed or options != earlier.options:
+            if changed or options != earlier.options or earlier.origin:
                 what = ", ".join(changed) or "solver, sampling or limits"
                 raise UnusableInput(f"the run {self.name} was started with other settings ({what}). {RENAME}")
         results = Results.find(self.run.results)
@@ -117,20 +140,12 @@ class Lifecycle:
             trust=self.trust,
             task_ids=sorted(selected.union(earlier.task_ids if earlier else ())),
             blinding_key=earlier.blinding_key if earlier else secrets.token_hex(),
+            sandboxes=sorted({sandbox, *(earlier.sandboxes if earlier else ())}),
+            budget=self.budget,
+            results_format=self.results_format,
+            passphrase_file=self.passphrase_file,
         ).write(self.run.manifest)
         write_atomically(self.run.state, self.state)
-
-    def _finish(self) -> dict[str, JsonValue]:
-        manifest = self.run.read_manifest()
-        results = gather(self.run, manifest.settings, self.dataset.tasks.keys() & manifest.task_ids)
-        proof = statements.record_results(self.client, self.run, results)
-        statements.check(proof, self.trust)
-        cleared = dataset.still_cleared(self.run, self.client, self.trust)
-        write_report(self.run, cleared)
-        print(f"{summarize(cleared.rows)}\nReport: {self.run.report}\nProof to publish: {proof}")
-        if any(row.needs_retry for row in cleared.rows):
-            print("Repeat the command to retry what failed.")
-        return {"report": str(self.run.report), "proof": str(proof)}
 
 
 def _options_digest(task: EvalSpec) -> str:

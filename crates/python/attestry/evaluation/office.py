@@ -1,4 +1,4 @@
-"""Converts Office files to PDF with LibreOffice."""
+"""Converts Office files with LibreOffice."""
 
 import shutil
 from pathlib import Path
@@ -20,6 +20,22 @@ FILTERS = {
     ".xlsm": "Calc MS Excel 2007 VBA XML",
     ".xlsx": "Calc MS Excel 2007 XML",
 }
+# The format in which the cells, comments and notes of each other format are read.
+MODERN = {
+    ".doc": "docx",
+    ".odt": "docx",
+    ".rtf": "docx",
+    ".ppt": "pptx",
+    ".odp": "pptx",
+    ".xls": "xlsx",
+    ".ods": "xlsx",
+}
+# Mode 0 is "always".
+RECALCULATE = """<item oor:path="/org.openoffice.Office.Calc/Formula/Load">
+<prop oor:name="OOXMLRecalcMode"><value>0</value></prop>
+<prop oor:name="ODFRecalcMode"><value>0</value></prop>
+</item>
+"""
 SETTINGS = """<?xml version="1.0" encoding="UTF-8"?>
 <oor:items xmlns:oor="http://openoffice.org/2001/registry">
 <item oor:path="/org.openoffice.Office.Common/Security/Scripting">
@@ -38,10 +54,15 @@ def find_soffice() -> str:
 
 
 def to_pdf(source: Path, scratch: Path) -> Path | None:
-    profile, out = scratch / "profile", scratch / "pdf"
+    return convert(source, scratch, "pdf")
+
+
+def convert(source: Path, scratch: Path, kind: str, recalculate: bool = False) -> Path | None:
+    profile, out = scratch / "profile", scratch / (f"calculated-{kind}" if recalculate else kind)
     (profile / "user").mkdir(parents=True, exist_ok=True)
-    (profile / "user" / "registrymodifications.xcu").write_text(SETTINGS)
+    settings = SETTINGS.replace("</oor:items>", f"{RECALCULATE}</oor:items>") if recalculate else SETTINGS
+    (profile / "user" / "registrymodifications.xcu").write_text(settings)
     options = [f"-env:UserInstallation={profile.as_uri()}", "--headless", f"--infilter={FILTERS[source.suffix]}"]
-    done = run_bounded([find_soffice(), *options, "--convert-to", "pdf", "--outdir", str(out), str(source)], scratch)
-    pdf = out / f"{source.stem}.pdf"
-    return pdf if done and pdf.exists() else None
+    done = run_bounded([find_soffice(), *options, "--convert-to", kind, "--outdir", str(out), str(source)], scratch)
+    converted = out / f"{source.stem}.{kind}"
+    return converted if done and converted.exists() else None

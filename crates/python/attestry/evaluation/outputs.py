@@ -7,6 +7,7 @@ import shutil
 from inspect_ai.util import OutputLimitExceededError, sample_limits, sandbox
 
 from .folder import TaskFolder
+from .names import LITTER
 from .records import Output
 
 MAX_FILES = 200
@@ -15,7 +16,7 @@ MAX_NAME_LENGTH = 80
 LIST_SECONDS = 60
 # `find` follows no links. Base64 carries names that are not UTF-8.
 LIST = (
-    r"find output \( -name .git -o -name __pycache__ -o -name node_modules -o -name .venv \) -prune"
+    rf"find output \( {' -o '.join(f'-name {name}' for name in sorted(LITTER))} \) -prune"
     " -o -type f -size +0 -print0 | head -c 1000000 | base64"
 )
 

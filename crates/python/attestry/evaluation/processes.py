@@ -17,6 +17,9 @@ INHERITED = ("PATH", "HOME", "LANG", "LC_ALL", "PYTHONPATH", "LD_LIBRARY_PATH", 
 def run_bounded(command: list[str], scratch: Path) -> bool:
     """Whether the command succeeded."""
     environment = {name: os.environ[name] for name in INHERITED if name in os.environ}
+    # The scripts import this copy of the package, however it was found.
+    if command[0] == sys.executable:
+        environment["PYTHONPATH"] = os.pathsep.join(filter(os.path.isabs, sys.path))
     with subprocess.Popen(
         command if sys.platform == "win32" else ["sh", "-c", BOUNDED, "sh", *command],
         # openpyxl imports NumPy, whose thread pool would exhaust the memory limit on a large machine.
@@ -38,5 +41,5 @@ def run_bounded(command: list[str], scratch: Path) -> bool:
 
 
 def run_script(name: str, scratch: Path, *arguments: str | int | Path) -> bool:
-    """Runs a script of this package, without importing the package."""
+    """Runs a script of this package."""
     return run_bounded([sys.executable, "-P", str(Path(__file__).with_name(name)), *map(str, arguments)], scratch)

@@ -3,13 +3,15 @@
 from pathlib import Path
 from typing import Literal, Self
 
-from pydantic import BaseModel, ConfigDict, ValidationError
+from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
 from .. import UnusableInput
 
 Choice = Literal["A", "B", "tie"]
 Outcome = Literal["win", "tie", "loss"]
-Status = Literal["graded", "no-output", "judge-error", "unreadable", "not-judged", "not-completed"]
+Status = Literal["graded", "no-output", "judge-error", "conversion-error", "unreadable", "not-judged", "not-completed"]
+Flag = Literal["answer-given", "answer-copied", "shortened", "rubric-unread"]
+RETRIED: set[Status] = {"judge-error", "conversion-error", "not-completed"}
 CHOICES: dict[str, Choice] = {"a": "A", "b": "B", "tie": "tie"}
 
 
@@ -51,6 +53,30 @@ class Settings(Record):
     epochs: int
 
 
+class Budget(Record):
+    """The most that the judge gets of each deliverable, and of the reference files."""
+
+    characters: int = Field(default=80_000, ge=1000, le=80_000)
+    pages: int = Field(default=12, ge=0, le=12)
+
+    @classmethod
+    def of(cls, characters: int | None, pages: int | None) -> Self:
+        given = {name: value for name, value in (("characters", characters), ("pages", pages)) if value is not None}
+        try:
+            return cls(**given)
+        except ValidationError:
+            raise UnusableInput("the judge can get 1000 to 80000 characters, and 0 to 12 images") from None
+
+
+class Origin(Record):
+    """The run whose output another judge grades."""
+
+    run: str
+    judge: str | None
+    outcomes: dict[str, Outcome]
+    """By TASK/EPOCH."""
+
+
 class Manifest(Record):
     settings: Settings
     options: str
@@ -60,6 +86,12 @@ class Manifest(Record):
     task_ids: list[str]
     blinding_key: str
     """Decides which side is the agent's in the experts' pairs."""
+    sandboxes: list[str] = ["unknown"]
+    """Each kind of sandbox that the run was started or resumed in."""
+    budget: Budget = Budget()
+    results_format: Literal[1, 2] = 2
+    passphrase_file: Path | None = None
+    origin: Origin | None = None
 
 
 class TaskInfo(Record):
@@ -87,17 +119,51 @@ class Output(Record):
     cost: float | None
 
 
+class Section(Record):
+    """A part of a document's text that gets its own share, such as a sheet."""
+
+    title: str
+    length: int
+    total: int
+    """Its length before it was shortened."""
+
+
 class Document(Record):
     """A file as the judge sees it."""
 
     name: str
     text: str = ""
     pages: list[str] = []
+    """Image files, the most important first."""
     notes: list[str] = []
+    sections: list[Section] = []
+    total_pages: int = 0
+    sha256: str = ""
+    problem: Literal["damaged", "unsupported", "failed"] | None = None
+    """`failed` is a converter's failure."""
+
+    @property
+    def pages_by_number(self) -> dict[int, str]:
+        return dict(sorted((int(Path(page).stem.rpartition("-")[2]), page) for page in self.pages))
 
 
 class Rendering(Record):
     documents: list[Document]
+    omitted: int = 0
+    """Files beyond the limits."""
+    version: int = 1
+
+    @property
+    def names(self) -> list[str]:
+        return [document.name for document in self.documents]
+
+    @property
+    def pages(self) -> list[str]:
+        return [page for document in self.documents for page in document.pages]
+
+    @property
+    def failed(self) -> list[str]:
+        return [document.name for document in self.documents if document.problem == "failed"]
 
     @property
     def is_readable(self) -> bool:
@@ -109,6 +175,9 @@ class Comparison(Record):
     choices: tuple[Choice, Choice] | None = None
     """With the agent as A, then as B."""
     explanations: list[str] = []
+    flags: list[Flag] = []
+    budget: Budget | None = None
+    """What the judge accepted."""
 
 
 class Mark(Record):
@@ -124,8 +193,17 @@ class RubricGrades(Record):
     agent_score: float | None = None
     human_score: float | None = None
     error: str | None = None
+    unread: list[str] = []
+    """The rubric's lines that are not among the criteria."""
 
 
 class ExpertVerdicts(Record):
     graders: dict[str, dict[str, Outcome]] = {}
     """The agent's outcome, by grader and pair."""
+
+
+class Unsigned(Record):
+    """Experts who were given tasks while the log was not in reach."""
+
+    experts: dict[str, list[str]] = {}
+    """Task IDs, by expert."""

@@ -9,16 +9,16 @@ from pathlib import Path
 from statistics import median
 from typing import Any
 
-from jinja2 import Environment, FileSystemLoader, StrictUndefined
-
 from . import experts
+from .budget import cuts, fit
 from .dataset import Cleared
 from .folder import RunFolder
-from .records import Comparison, Output, Rendering, RubricGrades
+from .pages import template
+from .records import Budget, Comparison, Output, Rendering, RubricGrades
 from .render import INDEX
-from .results import POINTS, Result, read_results
-from .stats import Estimate, estimate
-from .summary import NOT_COUNTED, summarize
+from .results import Result, read_results
+from .stats import Estimate, bounded, points
+from .summary import FLAGS, LEAKS, NOT_COUNTED, conditions, summarize
 
 # For each deliverable.
 THUMBNAILS = 2
@@ -42,26 +42,26 @@ def write_report(run: RunFolder, cleared: Cleared) -> None:
     verdicts, by_experts = experts.read_verdicts(run, rows), experts.summarize_experts(run, rows)
     scores = []
     if results.settings.judge:
-        scores = [(row.task_id, POINTS[row.outcome]) for row in rows if row.outcome]
+        scores = [(row.task_id, points(row)) for row in rows]
     elif by_experts and by_experts.win_rate:
-        scores = [score for row, own in zip(rows, verdicts, strict=True) for score in experts.scores(row, own)]
+        scores = list(map(experts.score_or_none, rows, verdicts))
     occupations = {task: info.occupation_title or UNKNOWN for task, info in cleared.tasks.items()}
     lengths = {task: _length(info.hours) for task, info in cleared.tasks.items()}
     by_length = {label: [row for row in rows if lengths[row.task_id] == label] for label in [*LENGTHS, UNKNOWN]}
-    environment = Environment(
-        loader=FileSystemLoader(Path(__file__).parent), autoescape=True, undefined=StrictUndefined, trim_blocks=True
-    )
-    environment.filters.update(percent="{:.1%}".format, duration=_duration)
-    stream = environment.get_template("report.html.jinja").stream(
+    stream = template("report.html.jinja").stream(
         settings=results.settings,
         cleared=cleared,
         signed=summarize(results.rows),
         summary=summarize(rows),
-        overall=estimate(scores),
+        overall=bounded(scores),
         experts=by_experts,
         occupations=sorted(_rates(scores, occupations).items(), key=lambda item: (-item[1].value, item[0])),
         lengths=sorted(_rates(scores, lengths).items(), key=lambda item: list(by_length).index(item[0])),
         efforts={label: _effort(own, cleared) for label, own in {"All tasks": rows, **by_length}.items() if own},
+        conditions=conditions(results, rows, cleared.release_size),
+        flags=FLAGS,
+        leaks=LEAKS,
+        cuts=cuts,
         not_counted=NOT_COUNTED,
         attempts=({**_attempt(run, row), "verdicts": own} for row, own in zip(rows, verdicts, strict=True)),
     )
@@ -73,11 +73,11 @@ def _length(hours: float | None) -> str:
     return UNKNOWN if hours is None else next(label for label, limit in LENGTHS.items() if hours < limit)
 
 
-def _rates(scores: list[tuple[str, float]], labels: dict[str, str]) -> dict[str, Estimate]:
+def _rates(scores: list[tuple[str, float | None]], labels: dict[str, str]) -> dict[str, Estimate]:
     groups = defaultdict(list)
     for task, score in scores:
         groups[labels[task]].append((task, score))
-    return {label: rate for label, own in groups.items() if (rate := estimate(own))}
+    return {label: rate for label, own in groups.items() if (rate := bounded(own))}
 
 
 def _median(values: Iterable[float | None]) -> float | None:
@@ -95,30 +95,27 @@ def _effort(rows: list[Result], cleared: Cleared) -> Effort:
     )
 
 
-def _duration(seconds: float | None) -> str:
-    if seconds is None:
-        return "unknown"
-    size, unit = (3600, "h") if seconds >= 3600 else (60, "min") if seconds >= 60 else (1, "s")
-    return f"{seconds / size:.1f} {unit}"
-
-
 def _attempt(run: RunFolder, row: Result) -> dict[str, Any]:
     files = run.task(row.task_id, row.epoch)
+    comparison = Comparison.find(files.comparison)
+    budget = comparison.budget if comparison else None
     return {
         "row": row,
         "output": Output.find(files.output),
-        "comparison": Comparison.find(files.comparison),
+        "comparison": comparison,
         "grades": RubricGrades.find(files.grades),
-        "sides": {"Agent": _side(run, files.agent), "Human": _side(run, files.human)},
+        "sides": {"Agent": _side(run, files.agent, budget), "Human": _side(run, files.human, budget)},
     }
 
 
-def _side(run: RunFolder, folder: Path) -> dict[str, Any]:
+def _side(run: RunFolder, folder: Path, budget: Budget | None) -> dict[str, Any]:
     rendering = Rendering.find(folder / INDEX)
+    rendering = fit(rendering, budget) if rendering and budget else rendering
     documents = rendering.documents if rendering else []
-    pages = [folder / page for document in documents for page in document.pages]
+    pages = [folder / page for document in documents for page in document.pages_by_number.values()]
     return {
         "documents": documents,
+        "omitted": rendering.omitted if rendering else 0,
         "excerpt": max(EXCERPT_CHARACTERS // max(len(documents), 1), 100),
         "links": [page.relative_to(run.path).as_posix() for page in pages],
         "thumbnails": [base64.b64encode(it.with_suffix(".webp").read_bytes()).decode() for it in pages[:THUMBNAILS]],

@@ -6,8 +6,23 @@ from typing import Literal, Self
 from pydantic import Field, model_validator
 
 from .. import UnusableInput
+from . import criteria
 from .folder import RunFolder
-from .records import Choice, Comparison, Outcome, Output, Record, RubricGrades, Settings, Status
+from .records import (
+    RETRIED,
+    Choice,
+    Comparison,
+    Flag,
+    Manifest,
+    Origin,
+    Outcome,
+    Output,
+    Record,
+    RubricGrades,
+    Settings,
+    Status,
+    TaskInfo,
+)
 
 POINTS: dict[Outcome, float] = {"win": 1.0, "tie": 0.5, "loss": 0.0}
 
@@ -32,6 +47,16 @@ class Result(Record):
     seconds: float | None = None
     tokens: int | None = None
     cost: float | None = None
+    has_rubric: bool | None = None
+    """Format 1 does not say."""
+    flags: list[Flag] = []
+
+    @property
+    def counts_for_rubric(self) -> bool:
+        """Whether it has a rubric score, or may lack one only because of a failure."""
+        if self.rubric_agent is not None or self.rubric_error:
+            return True
+        return self.status == "not-completed" if self.has_rubric is None else self.has_rubric
 
     @property
     def outcome(self) -> Outcome | None:
@@ -39,13 +64,22 @@ class Result(Record):
 
     @property
     def needs_retry(self) -> bool:
-        return self.rubric_error or self.status in ("judge-error", "not-completed")
+        return self.rubric_error or self.status in RETRIED
+
+
+class Conditions(Record):
+    sandboxes: list[str]
+    skipped: list[str]
+    """Tasks that were selected, and recalled or suspended before the run ended."""
+    origin: Origin | None
 
 
 class Results(Record):
-    format: Literal["attestry-results/1"] = "attestry-results/1"
+    format: Literal["attestry-results/1", "attestry-results/2"] = "attestry-results/1"
     settings: Settings
     rows: list[Result]
+    conditions: Conditions | None = None
+    """From format 2 on."""
 
     @property
     def task_ids(self) -> set[str]:
@@ -63,6 +97,11 @@ class Results(Record):
 
     def canonical(self) -> bytes:
         value = self.model_dump()
+        if self.format == "attestry-results/1":
+            del value["conditions"]
+            for row in value["rows"]:
+                del row["has_rubric"], row["flags"]
+                row["status"] = row["status"].replace("conversion-error", "not-completed")
         value["rows"].sort(key=lambda row: (row["task_id"], row["epoch"]))
         return json.dumps(value, sort_keys=True, separators=(",", ":")).encode() + b"\n"
 
@@ -76,7 +115,16 @@ def read_results(run: RunFolder) -> Results:
 
 def gather(run: RunFolder, settings: Settings, task_ids: set[str]) -> Results:
     epochs = range(1, settings.epochs + 1)
-    return Results(settings=settings, rows=[_row(run, task, epoch) for task in sorted(task_ids) for epoch in epochs])
+    results = Results(settings=settings, rows=[_row(run, task, epoch) for task in sorted(task_ids) for epoch in epochs])
+    for row in results.rows:
+        info = TaskInfo.find(run.task(row.task_id).info)
+        row.has_rubric = bool(settings.judge and info and criteria.parse(info.rubric_json, info.rubric_pretty))
+    manifest = Manifest.find(run.manifest)
+    if manifest and manifest.results_format == 2:
+        skipped = sorted(set(manifest.task_ids) - task_ids)
+        results.format = "attestry-results/2"
+        results.conditions = Conditions(sandboxes=manifest.sandboxes, skipped=skipped, origin=manifest.origin)
+    return results
 
 
 def _row(run: RunFolder, task_id: str, epoch: int) -> Result:
@@ -96,4 +144,5 @@ def _row(run: RunFolder, task_id: str, epoch: int) -> Result:
         seconds=output.seconds,
         tokens=output.tokens,
         cost=output.cost,
+        flags=[*comparison.flags, "rubric-unread"] if grades.unread else comparison.flags,
     )

@@ -1,34 +1,60 @@
-"""The Inspect scorers. They save each verdict in the run folder, and on resuming repeat only those that failed."""
+"""The Inspect scorers and metrics. They report what `grading` saved in the run folder."""
 
 import math
-import os
-from dataclasses import dataclass
-from pathlib import Path
+from typing import TYPE_CHECKING
+from weakref import WeakKeyDictionary
 
-from anyio import to_thread
-from inspect_ai.model import Content, Model, get_model
-from inspect_ai.scorer import Metric, SampleScore, Score, Scorer, Target, Value, mean, metric, scorer, stderr
+from inspect_ai.model import get_model, model_roles
+from inspect_ai.scorer import Metric, SampleScore, Score, Scorer, Target, Value, metric, scorer, stderr
 from inspect_ai.solver import TaskState
-from inspect_ai.util import concurrency
 
-from .. import UnusableInput
-from . import criteria, judge
-from .folder import RunFolder, TaskFolder
+from .. import Client
+from . import judge
+from .folder import RunFolder
+from .grading import Materials as Materials
 from .outputs import collect
-from .records import Comparison, Mark, Rendering, RubricGrades, TaskInfo
-from .render import neutral_names, render
-from .results import POINTS, outcome_of
-from .stats import estimate
+from .records import Comparison, RubricGrades
+from .results import POINTS, Results, outcome_of
+from .stats import Estimate, estimate
+from .summary import summarize
+
+if TYPE_CHECKING:
+    from .regrade import Regrading
+
+# The first scorer grades a sample for both. None stands for a task that is no longer cleared.
+_graded: WeakKeyDictionary[TaskState, RunFolder | None] = WeakKeyDictionary()
+_regradings: dict[tuple[str, str], "Regrading"] = {}
+
+
+def _rate(scores: list[SampleScore], name: str) -> Estimate | None:
+    """Inspect gives a metric only the samples that have a score, so a finished run's rate comes from its results."""
+    folder = (scores[0].score.metadata or {}).get("run_folder") if scores else None
+    if folder and (results := Results.find(RunFolder(folder).results)):
+        rate: Estimate | None = getattr(summarize(results.rows), name)
+        return rate
+    return estimate((str(it.sample_id), it.score.as_float()) for it in scores)
 
 
 @metric
 def win_rate() -> Metric:
-    """The share of wins, with a tie as half, and its 95% Wilson interval."""
+    """The share of wins, with a tie as half, and its 95% Wilson interval. Ungraded attempts count as losses."""
 
     def compute(scores: list[SampleScore]) -> Value:
-        rate = estimate((str(it.sample_id), it.score.as_float()) for it in scores)
+        rate = _rate(scores, "win_rate")
         values = (rate.value, rate.low, rate.high) if rate else (math.nan,) * 3
-        return dict(zip(("win_rate", "ci_low", "ci_high"), values, strict=True))
+        highest = {"highest_possible": rate.upper} if rate and rate.ungraded else {}
+        return {**dict(zip(("win_rate", "ci_low", "ci_high"), values, strict=True)), **highest}
+
+    return compute
+
+
+@metric
+def mean(side: str) -> Metric:
+    """The mean rubric score. Ungraded attempts count as 0."""
+
+    def compute(scores: list[SampleScore]) -> Value:
+        rate = _rate(scores, f"rubric_{side}")
+        return rate.value if rate else math.nan
 
     return compute
 
@@ -38,104 +64,72 @@ def pairwise(folder: str) -> Scorer:
     """Blind comparison with the human deliverable in both orders: 1 for a win, 0.5 for a tie, 0 for a loss."""
 
     async def score(state: TaskState, target: Target) -> Score:
-        files, model = _open(folder, state)
-        comparison = Comparison.find(files.comparison)
-        if comparison is None or comparison.status == "judge-error":
-            comparison = await _compare(model, await _materials(files))
-            comparison.write(files.comparison)
+        run = await _grade_once(folder, state)
+        comparison = run and Comparison.find(run.task(str(state.sample_id), state.epoch).comparison)
+        if not run or not comparison:
+            return Score.unscored(reason="not-completed" if run else "not-cleared")
         outcome, explanation = outcome_of(comparison.status, comparison.choices), "\n\n".join(comparison.explanations)
-        if outcome is None or model is None:
-            return Score.unscored(reason=comparison.status, explanation=explanation)
-        metadata = {"status": comparison.status, "choices": comparison.choices}
+        if outcome is None or run.read_manifest().settings.judge is None:
+            unscored = Score.unscored(reason=comparison.status, explanation=explanation)
+            return unscored.model_copy(update={"metadata": {**(unscored.metadata or {}), "run_folder": str(run.path)}})
+        metadata = {**comparison.model_dump(include={"status", "choices", "flags"}), "run_folder": str(run.path)}
         return Score(value=POINTS[outcome], answer=outcome, explanation=explanation, metadata=metadata)
 
     return score
 
 
-@scorer(metrics={"agent": [mean(), stderr()], "human": [mean(), stderr()]})
+@scorer(metrics={"agent": [mean("agent"), stderr()], "human": [mean("human"), stderr()]})
 def rubric(folder: str) -> Scorer:
     """The share of the rubric's points that the agent and the human earn, each graded alone."""
 
     async def score(state: TaskState, target: Target) -> Score:
-        files, model = _open(folder, state)
-        grades = RubricGrades.find(files.grades)
-        if grades is None or grades.error:
-            grades = await _grade(model, await _materials(files))
-            grades.write(files.grades)
+        run = await _grade_once(folder, state)
+        grades = run and RubricGrades.find(run.task(str(state.sample_id), state.epoch).grades)
+        if not run or not grades:
+            return Score.unscored(reason="not-completed" if run else "not-cleared")
         if grades.agent_score is None or grades.human_score is None:
-            return Score.unscored(reason="judge-error" if grades.error else "not-judged", explanation=grades.error)
-        marks = grades.model_dump(include={"agent", "human"})
+            unscored = Score.unscored(reason="judge-error" if grades.error else "not-judged", explanation=grades.error)
+            return unscored.model_copy(update={"metadata": {**(unscored.metadata or {}), "run_folder": str(run.path)}})
+        marks = {**grades.model_dump(include={"agent", "human"}), "run_folder": str(run.path)}
         return Score(value={"agent": grades.agent_score, "human": grades.human_score}, metadata=marks)
 
     return score
 
 
-def _open(folder: str, state: TaskState) -> tuple[TaskFolder, Model | None]:
-    run = RunFolder(folder)
-    expected = run.read_manifest().settings.judge
-    model = get_model(role=judge.ROLE) if expected else None
-    if model and str(model) != expected:
-        raise UnusableInput(f"this run is judged by {expected}. Start a new run to use {model}")
-    return run.task(str(state.sample_id), state.epoch), model
+async def _grade_once(folder: str, state: TaskState) -> RunFolder | None:
+    # Inspect imports this module even where the extra is not installed.
+    from .session import current
+
+    if state not in _graded:
+        task_id, session = str(state.sample_id), current.get()
+        if session is None:
+            _graded[state] = await _grade_again(folder, task_id, state.epoch)
+        elif await session.watch.allows(task_id):
+            await collect(session.run.task(task_id, state.epoch))
+            await session.grade(task_id, state.epoch)
+            _graded[state] = None if task_id in session.watch.stopped else session.run
+        else:
+            _graded[state] = None
+    return _graded[state]
 
 
-@dataclass(frozen=True)
-class Materials:
-    info: TaskInfo
-    task: list[Content]
-    agent: list[Content]
-    """Empty without output."""
-    human: list[Content]
-    """Empty if none of it is readable."""
+async def _grade_again(folder: str, task_id: str, epoch: int) -> RunFolder | None:
+    """For `inspect score`, which announces neither its start nor its end: the last attempt signs the results."""
+    from .regrade import Regrading
 
-
-async def _materials(files: TaskFolder) -> Materials:
-    info, output = TaskInfo.read(files.info), await collect(files)
-    # A task's epochs share these renderings.
-    async with concurrency(f"attestry-{info.task_id}", 1, visible=False):
-        reference = await _render(info.reference_files, files.reference)
-        human = await _render(neutral_names(info.deliverable_files), files.human)
-    agent = await _render(neutral_names(files.files / name for name in output.files), files.agent)
-    task = judge.section("TASK", info.prompt)
-    if reference.documents:
-        task += judge.section("REFERENCE FILES", judge.present(reference, files.reference))
-    baseline = judge.present(human, files.human) if human.is_readable else []
-    return Materials(info, task, judge.present(agent, files.agent), baseline)
-
-
-async def _render(files: dict[str, Path], target: Path) -> Rendering:
-    async with concurrency("rendering", os.cpu_count() or 1):
-        return await to_thread.run_sync(render, files, target)
-
-
-async def _compare(model: Model | None, given: Materials) -> Comparison:
-    if not given.agent:
-        return Comparison(status="no-output", explanations=["The agent left no usable file in output/."])
-    if model is None:
-        return Comparison(status="not-judged")
-    if not given.human:
-        return Comparison(status="unreadable")
-    try:
-        first, first_reason = await judge.compare(model, given.task, given.agent, given.human)
-        second, second_reason = await judge.compare(model, given.task, given.human, given.agent)
-    except judge.JudgeError as error:
-        return Comparison(status="judge-error", explanations=[str(error)])
-    explanations = [f"Agent as A: {first_reason}", f"Agent as B: {second_reason}"]
-    return Comparison(status="graded", choices=(first, second), explanations=explanations)
-
-
-async def _grade(model: Model | None, given: Materials) -> RubricGrades:
-    items = criteria.parse(given.info.rubric_json, given.info.rubric_pretty)
-    if model is None or not items or not given.human:
-        return RubricGrades()
-    # The text around a list item may be needed to understand it.
-    task = given.task + (judge.section("RUBRIC", given.info.rubric_pretty) if given.info.rubric_pretty else [])
-    agent = [Mark(criterion=it.criterion, points=it.score, met=False, reason="No output.") for it in items]
-    try:
-        human = await judge.grade(model, task, given.human, items)
-        if given.agent:
-            agent = await judge.grade(model, task, given.agent, items)
-    except judge.JudgeError as error:
-        return RubricGrades(error=str(error))
-    earned = criteria.total(agent) if given.agent else 0.0
-    return RubricGrades(agent=agent, human=human, agent_score=earned, human_score=criteria.total(human))
+    source = RunFolder(folder)
+    if not source.task(task_id, epoch).output.exists():
+        return source
+    manifest = source.read_manifest()
+    model = get_model(role=judge.ROLE) if manifest.settings.judge or judge.ROLE in model_roles() else None
+    key = (folder, str(model))
+    if key not in _regradings:
+        client = Client(trust=manifest.trust, passphrase_file=manifest.passphrase_file)
+        _regradings[key] = Regrading(source, model, client)
+    regrading = _regradings[key]
+    await regrading.grade(task_id, epoch)
+    if not regrading.waiting and _regradings.get(key) is regrading:
+        del _regradings[key]
+        print(regrading.session.outcome(await regrading.finish()))
+    is_cleared = task_id in regrading.session.data.tasks and task_id not in regrading.session.watch.stopped
+    return regrading.run if is_cleared else None

@@ -12,7 +12,7 @@ from openpyxl.worksheet.datavalidation import DataValidation
 
 from .. import UnusableInput
 from .records import CHOICES, Choice
-from .render import decode
+from .text import decode
 
 
 def write_sheet(path: Path, pairs: list[str]) -> None:

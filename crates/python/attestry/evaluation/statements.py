@@ -8,13 +8,16 @@ import json
 from dataclasses import dataclass
 from itertools import count
 from pathlib import Path
+from typing import Literal
 
-from .. import Client, Finding, NotVerified, verify_receipt
+from .. import Client, Finding, NotVerified, ReleaseStatement, UnusableInput, _native, verify_receipt
+from .dataset import Unavailable, unavailable
 from .folder import RunFolder
-from .records import Settings, write_atomically
-from .results import Results
+from .records import Manifest, Settings, write_atomically
+from .results import Results, read_results
 
 MAX_TASKS_PER_STATEMENT = 1000
+RELEASE = "release.cose"
 
 
 def is_recorded(client: Client, run: str) -> bool:
@@ -26,11 +29,21 @@ def record_start(client: Client, settings: Settings, task_ids: set[str]) -> None
     _record(client, settings, f"{settings.run}/started", task_ids, None)
 
 
+def record_recipient(
+    client: Client, settings: Settings, role: Literal["judge", "expert"], name: str, task_ids: set[str]
+) -> None:
+    """Precedes the sending of tasks, with the human's work, to someone who grades them."""
+    _record(client, settings.model_copy(update={"model": f"{role}: {name}"}), f"{settings.run}/{role}", task_ids, None)
+
+
 def record_results(client: Client, run: RunFolder, results: Results) -> Path:
     """Returns the folder to publish. After a crash, repeating this signs nothing twice."""
     content = results.canonical()
     proof = run.proofs / hashlib.sha256(content).hexdigest()[:12]
     write_atomically(proof / "results.json", content)
+    if manifest := Manifest.find(run.manifest):
+        for statement in manifest.release_path.glob("statements/[!.]*-release.cose"):
+            write_atomically(proof / RELEASE, statement.read_bytes())
     _record(client, results.settings, results.settings.run, results.task_ids, proof / "results.json")
     write_atomically(run.results, content)
     return proof
@@ -42,7 +55,8 @@ def _record(client: Client, settings: Settings, name: str, task_ids: set[str], r
     ordered = sorted(task_ids)
     for part, start in enumerate(range(0, len(ordered), MAX_TASKS_PER_STATEMENT), 1):
         batch = ordered[start : start + MAX_TASKS_PER_STATEMENT]
-        free = next(it for it in names if all((u["results"], u["only"]) == (digest, batch) for u in client.uses(it)))
+        same = (digest, batch, settings.model)
+        free = next(it for it in names if all((u["results"], u["only"], u["model"]) == same for u in client.uses(it)))
         client.record_use(
             settings.program,
             settings.version,
@@ -59,6 +73,7 @@ class SignedUse:
     run: str
     index: int
     issuer: str
+    release_leaf: str = ""
 
 
 def check(folder: Path, trust: Path) -> tuple[Results, list[SignedUse]]:
@@ -66,8 +81,7 @@ def check(folder: Path, trust: Path) -> tuple[Results, list[SignedUse]]:
     path = folder / "results.json"
     results, digest = Results.read(path), hashlib.sha256(path.read_bytes()).hexdigest()
     settings, named, uses = results.settings, set(), []
-    proof = folder / "proofs" / digest[:12] if (folder / "proofs").is_dir() else folder
-    for file in sorted(proof.glob("use-*/statements/*-use.cose")):
+    for file in sorted(proof_in(folder).glob("use-*/statements/*-use.cose")):
         saved = file.parents[1]
         evidence = [it for pattern in ("statements/*.cose", "payloads/*.json", "*.cbor") for it in saved.glob(pattern)]
         statement = verify_receipt(file, trust, [it for it in evidence if it != file])
@@ -83,12 +97,54 @@ def check(folder: Path, trust: Path) -> tuple[Results, list[SignedUse]]:
         if stated != (settings.run, settings.release, settings.model, "evaluation") or body["members"] == "all":
             raise _failure("use-differs", f"{file} is about another run, release or model, or names no tasks")
         named.update(body["members"]["only"])
-        uses.append(SignedUse(body["run"], statement["index"], statement["issuer"]))
+        uses.append(SignedUse(body["run"], statement["index"], statement["issuer"], body["stated"]))
     if not uses:
         raise _failure("use-missing", f"no use statement in {folder} commits to its results.json")
     if named != results.task_ids:
         raise _failure("tasks-differ", "the statements and the results name different tasks")
     return results, uses
+
+
+def proof_in(folder: Path) -> Path:
+    """The proof of a run folder's present results, or the folder itself if it is a proof."""
+    digest = hashlib.sha256((folder / "results.json").read_bytes()).hexdigest()
+    return folder / "proofs" / digest[:12] if (folder / "proofs").is_dir() else folder
+
+
+def _release_of(folder: Path, results: Results, uses: list[SignedUse]) -> ReleaseStatement | None:
+    """The service's statement of the release that checked uses name by its hash. Proofs of format 1 may lack it."""
+    path = proof_in(folder) / RELEASE
+    if not path.exists() and results.conditions is None:
+        return None
+    found = _native.release_statement(path.read_bytes(), uses[0].release_leaf) if path.exists() else None
+    if found is None:
+        raise _failure("release-differs", f"{path} is missing, or is not the statement of the release that was used")
+    statement: ReleaseStatement = json.loads(found)
+    return statement
+
+
+@dataclass(frozen=True)
+class Proof:
+    """Verified results, with what is known of their release."""
+
+    results: Results
+    uses: list[SignedUse]
+    release_size: int | None
+    status: Unavailable | None
+
+
+def open_proof(folder: Path, trust: Path, state: Path | None) -> Proof:
+    if not (folder / "results.json").exists():
+        # This names the cause.
+        read_results(RunFolder(folder))
+    results, uses = check(folder, trust)
+    release, status = _release_of(folder, results, uses), None
+    if state:
+        # Without the release's statement, assume that every recall reaches it.
+        status = unavailable(state, trust, release["judged_at"] if release else 0, results.task_ids)
+        if status.size < min(use.index for use in uses):
+            raise UnusableInput(f"{state} is older than these results. Update it with: attestry sync --state {state}")
+    return Proof(results, uses, release["count"] if release else None, status)
 
 
 def _failure(code: str, reason: str) -> NotVerified:

@@ -3,12 +3,14 @@
 Usage: strip_metadata.py SOURCE TARGET
 """
 
+import re
 import sys
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 SUFFIXES = (".docx", ".xlsx", ".xlsm", ".pptx", ".pdf")
 SCHEMAS = "http://schemas.openxmlformats.org"
+AUTHOR = re.compile(rb'( w\d*:(?:author|initials|userId)=")[^"]*')
 EMPTY_PARTS = {
     "docProps/core.xml": f'<cp:coreProperties xmlns:cp="{SCHEMAS}/package/2006/metadata/core-properties"/>',
     "docProps/app.xml": f'<Properties xmlns="{SCHEMAS}/officeDocument/2006/extended-properties"/>',
@@ -17,7 +19,7 @@ EMPTY_PARTS = {
 
 
 def strip(source: Path, target: Path) -> None:
-    if target.suffix == ".pdf":
+    if target.suffix.lower() == ".pdf":
         import pypdfium2  # type: ignore[import-untyped]
 
         pdf = pypdfium2.PdfDocument.new()
@@ -26,7 +28,8 @@ def strip(source: Path, target: Path) -> None:
         return
     with ZipFile(source) as original, ZipFile(target, "w") as copy:
         for name in original.namelist():
-            copy.writestr(ZipInfo(name), EMPTY_PARTS.get(name) or original.read(name), ZIP_DEFLATED)
+            content = AUTHOR.sub(rb"\1", original.read(name)) if name.endswith(".xml") else original.read(name)
+            copy.writestr(ZipInfo(name), EMPTY_PARTS.get(name) or content, ZIP_DEFLATED)
 
 
 if __name__ == "__main__":

@@ -4,22 +4,21 @@ import os
 from pathlib import Path
 
 from inspect_ai import Task, task
-from inspect_ai.agent import react
 from inspect_ai.dataset import MemoryDataset, Sample
 from inspect_ai.model import ChatMessageSystem
 from inspect_ai.solver import Generate, Solver, TaskState, solver
-from inspect_ai.tool import bash, python
 from inspect_ai.util import sandbox
 
-from .. import Client
+from .. import Client, UnusableInput
 from . import require_extra
+from .agent import TOOL_SECONDS as TOOL_SECONDS
+from .agent import default_agent, default_sandbox
 from .dataset import default_trust
 from .folder import RunFolder
-from .records import TaskInfo
+from .records import Budget, TaskInfo
 from .scorers import pairwise, rubric
 
 INSTRUCTIONS = "The task's files are in reference/. Write your deliverable into output/. Only files there are graded."
-TOOL_SECONDS = 300
 MESSAGE_LIMIT = 100
 
 
@@ -31,6 +30,9 @@ def release(
     trust: str | None = None,
     judge: bool = True,
     passphrase_file: str | None = None,
+    judge_characters: int | None = None,
+    judge_images: int | None = None,
+    results_format: int = 2,
 ) -> Task:
     """Compares an agent's work on a release with the human deliverables, and logs the use.
 
@@ -41,24 +43,32 @@ def release(
         trust: The log's trust policy. Default: the one next to your key.
         judge: False leaves all grading to experts.
         passphrase_file: A file with your key's passphrase.
+        judge_characters: The most characters that the judge gets of each deliverable.
+        judge_images: The most images that the judge gets of each deliverable.
+        results_format: 1 writes results that the first release of `attestry-eval` can check.
     """
     require_extra()
     from .lifecycle import Lifecycle
 
+    budget = Budget.of(judge_characters, judge_images)
+    if results_format not in (1, 2):
+        raise UnusableInput("results_format must be 1 or 2")
     policy = Path(trust) if trust else default_trust()
     client = Client(trust=policy, passphrase_file=passphrase_file)
     logs = os.environ.get("INSPECT_LOG_DIR", "logs")
     # Inspect parses `-T run=7` as a number.
     parent = Path(str(out or ("logs" if "://" in logs else logs)))
     lifecycle = Lifecycle(client, Path(str(release)), policy, parent, None if run is None else str(run), judge)
+    lifecycle.budget, lifecycle.results_format = budget, 1 if results_format == 1 else 2
+    lifecycle.passphrase_file = Path(passphrase_file).absolute() if passphrase_file else None
     folder, stated = str(lifecycle.run.path), lifecycle.dataset.release
     samples = [_sample(info) for info in lifecycle.dataset.tasks.values()]
     return Task(
         dataset=MemoryDataset(samples, name=f"{stated['program']} {stated['version']}"),
         setup=prepare(folder),
-        solver=react(tools=[bash(timeout=TOOL_SECONDS), python(timeout=TOOL_SECONDS)]),
+        solver=default_agent(),
         scorer=[pairwise(folder), rubric(folder)],
-        sandbox="docker",
+        sandbox=default_sandbox(),
         message_limit=MESSAGE_LIMIT,
         # This also keeps a sample's error, which may quote the task, out of the log's header.
         continue_on_fail=True,

@@ -1,0 +1,8 @@
+services:
+  default:
+    build: .
+    command: sleep infinity
+    init: true
+    network_mode: none
+    mem_limit: 4g
+    stop_grace_period: 1s
