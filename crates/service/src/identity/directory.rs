@@ -144,22 +144,34 @@ impl IdentityService {
 
     /// The people of a program whose details are known, in no order.
     pub(crate) async fn people(&self, program: &str) -> Result<Vec<Person>, ServiceError> {
-        let mut standings = self.standings(program).await?;
-        let mut people = Vec::with_capacity(standings.len());
+        self.people_where(program, &|_| true).await
+    }
+
+    /// Those of them whose details match.
+    pub(crate) async fn people_where(
+        &self,
+        program: &str,
+        is_match: &(dyn Fn(&Invitee) -> bool + Sync),
+    ) -> Result<Vec<Person>, ServiceError> {
+        let mut found = Vec::new();
         let sealed = self.directory()?.persons(program).await?;
         for page in sealed.chunks(KEYS_PAGE) {
             let ids: BTreeSet<Uuid> = page.iter().map(|it| it.id).collect();
             self.kernel.vault.remember_keys(&ids).await?;
             for sealed in page {
-                let Some(person) = standings.remove(&sealed.id) else { continue };
                 match self.details_of(sealed).await {
-                    Ok(details) => people.push(Person { details, ..person }),
+                    Ok(details) => found.extend(is_match(&details).then_some((sealed.id, details))),
                     Err(ServiceError::Vault(VaultError::Keys(KeysError::Destroyed { .. }))) => {}
                     Err(error) => return Err(error),
                 }
             }
         }
-        Ok(people)
+        let mut standings =
+            if found.is_empty() { HashMap::new() } else { self.standings(program).await? };
+        Ok(found
+            .into_iter()
+            .filter_map(|(id, details)| Some(Person { details, ..standings.remove(&id)? }))
+            .collect())
     }
 
     async fn details_of(&self, sealed: &SealedPerson) -> Result<Invitee, ServiceError> {

@@ -171,10 +171,10 @@ impl IntakeService {
         without: Fact<'_>,
     ) -> Result<u64, ServiceError> {
         let key = self.kernel.vault.submission_key(TERMS).await?;
-        let terms = [Fact::In(program), with, without].map(|fact| fact.term(&key));
+        let terms = [without, with, Fact::In(program)].map(|fact| fact.term(&key));
         let search = self.kernel.ledger.search();
         Ok(search
-            .count_stated(&terms[..2])
+            .count_stated(&terms[1..])
             .await?
             .saturating_sub(search.count_stated(&terms).await?))
     }

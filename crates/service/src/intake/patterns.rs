@@ -124,6 +124,22 @@ impl IntakeService {
         }
     }
 
+    /// Those of these submissions whose files are known to have none of these words.
+    pub(crate) async fn without_words(
+        &self,
+        submissions: &[Uuid],
+        words: &[String],
+    ) -> Result<Vec<Uuid>, ServiceError> {
+        let Some(texts) = self.texts() else { return Ok(Vec::new()) };
+        let key = self.kernel.vault.submission_key(TERMS).await?;
+        Ok(texts
+            .without_words(
+                submissions,
+                &Vec::from_iter(words.iter().map(|word| word_term(&key, word))),
+            )
+            .await?)
+    }
+
     /// Those of these submissions that have a phrase in their answers and file names, or in their files.
     async fn with_phrase(
         &self,

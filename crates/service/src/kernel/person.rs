@@ -54,8 +54,7 @@ pub(crate) fn is_domain(domain: &str) -> bool {
     })
 }
 
-/// Most people whose profiles are read one by one.
-const SINGLE_READS_MAX: usize = 16;
+const IDS_PER_QUERY: usize = 500;
 
 #[derive(Deserialize)]
 struct Address {
@@ -135,28 +134,44 @@ impl Kernel {
         Ok(are_linked(first, second) || self.share_mailbox(first, second).await?)
     }
 
+    /// The keys that own these submissions.
+    pub(crate) async fn owners_of(
+        &self,
+        submissions: &[Uuid],
+    ) -> Result<HashSet<Thumbprint>, ServiceError> {
+        let mut owners = HashSet::new();
+        for page in submissions.chunks(IDS_PER_QUERY) {
+            if let Some(directory) = self.ledger.directory()
+                && let Some(found) = directory.owners_among(page).await?
+            {
+                owners.extend(found);
+            } else {
+                owners.extend(self.records_of(page).await?.iter().map(|it| it.owner));
+            }
+        }
+        Ok(owners)
+    }
+
     /// As [`Self::is_same_person`], with any of many keys.
     pub(crate) async fn is_among(
         &self,
         key: &KeyRecord,
         others: HashSet<Thumbprint>,
     ) -> Result<bool, ServiceError> {
-        let (mut people, mut programs) = (BTreeSet::new(), BTreeSet::new());
+        let mut people = BTreeSet::new();
         for other in others {
             let other = self.key(other).await?;
             if are_linked(key, &other) {
                 return Ok(true);
             }
             people.extend(other.person);
-            programs.insert(other.program.clone());
         }
         let Some(own) = self.mailbox_of(key).await? else { return Ok(false) };
         let mut addresses: Vec<Address> = Vec::new();
-        if let Some(directory) = self.ledger.directory().filter(|_| people.len() > SINGLE_READS_MAX)
-        {
+        if let Some(directory) = self.ledger.directory() {
             self.vault.remember_keys(&people).await?;
-            for program in &programs {
-                for person in directory.persons(program).await? {
+            for page in Vec::from_iter(people.iter().copied()).chunks(IDS_PER_QUERY) {
+                for person in directory.profiles_among(page).await? {
                     if people.remove(&person.id) {
                         addresses.extend(self.unless_erased(person.id, &person.profile).await?);
                     }

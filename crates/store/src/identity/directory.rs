@@ -101,6 +101,18 @@ pub struct UsedInvitation {
 
 /// What the database must do for the directory. Slices hold a few hundred items at most.
 pub trait Directory: Send + Sync {
+    /// The encrypted profiles of these people. The caller looks up those that are left out.
+    #[doc(hidden)]
+    fn profiles_among<'a>(&'a self, _persons: &'a [Uuid]) -> Answer<'a, Vec<SealedPerson>> {
+        Box::pin(async { Ok(Vec::new()) })
+    }
+
+    /// The keys that own these submissions; `None` if the caller has to read their records.
+    #[doc(hidden)]
+    fn owners_among<'a>(&'a self, _submissions: &'a [Uuid]) -> Answer<'a, Option<Vec<Thumbprint>>> {
+        Box::pin(async { Ok(None) })
+    }
+
     /// Every key of a program, in order of enrollment.
     fn keys<'a>(&'a self, program: &'a str) -> Answer<'a, Vec<ListedKey>>;
 

@@ -25,6 +25,22 @@ pub struct Progress {
 
 /// What the database must do so that submissions are found.
 pub trait Search: Send + Sync {
+    /// The first results of [`Self::find_stated`] for several searches, each with its rarest term first.
+    #[doc(hidden)]
+    fn find_each_stated<'a>(
+        &'a self,
+        searches: &'a [Vec<Term>],
+        limit: u32,
+    ) -> BoxFuture<'a, Result<Vec<Vec<Uuid>>, StoreError>> {
+        Box::pin(async move {
+            let mut found = Vec::new();
+            for terms in searches {
+                found.push(self.find_stated(terms, None, limit).await?);
+            }
+            Ok(found)
+        })
+    }
+
     /// How far the log was read; `None` at the beginning.
     fn progress(&self) -> BoxFuture<'_, Result<Option<Progress>, StoreError>>;
 
@@ -148,6 +164,16 @@ pub struct UnreadTexts {
 
 /// What the database must do so that submissions are found by the text in their files.
 pub trait Texts: Send + Sync {
+    /// Those of these submissions whose files are indexed and have none of these words.
+    #[doc(hidden)]
+    fn without_words<'a>(
+        &'a self,
+        _submissions: &'a [Uuid],
+        _words: &'a [Term],
+    ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>> {
+        Box::pin(async { Ok(Vec::new()) })
+    }
+
     /// The record of attempts to read files, if the store keeps one.
     #[doc(hidden)]
     fn attempts(&self) -> Option<&dyn Attempts> {

@@ -107,20 +107,34 @@ impl SearchTerms {
         after: Number,
         limit: u32,
     ) -> Result<Vec<Number>, StoreError> {
-        let terms = self.rarest_first(terms).await?;
+        self.stating_in_order(&self.rarest_first(terms).await?, after, limit).await
+    }
+
+    /// The same, for a caller who knows that the first term is the rarest.
+    async fn stating_in_order(
+        &self,
+        terms: &[Term],
+        after: Number,
+        limit: u32,
+    ) -> Result<Vec<Number>, StoreError> {
         let Some((rarest, others)) = terms.split_first() else { return Ok(Vec::new()) };
         // One more, since all members of the first block may have been listed before.
-        let query = db::query(sqlx::AssertSqlSafe(having(others.len())));
+        // Each row would be a message from SQLite's thread.
+        let sql = format!(
+            "SELECT unhex(group_concat(hex(block) || printf('%016X', found), '')) FROM ({})",
+            having(others.len())
+        );
+        let query = db::query(sqlx::AssertSqlSafe(sql));
         let query =
             others.iter().chain([rarest]).fold(query, |query, term| query.bind(term.as_slice()));
         let query = query.bind(after.block().as_slice()).bind(limit.saturating_add(1));
-        let mut numbers = Vec::new();
-        for row in query.fetch_all(&self.readers).await? {
-            let block = row.try_get::<&[u8], _>(0)?.try_into();
-            let block = block.map_err(|_| corrupt("block of a search term", 0))?;
-            let found = Number::all_in(block, row.try_get(1)?).filter(|it| *it > after);
-            numbers.extend(found.take(limit as usize - numbers.len()));
-        }
+        let packed: Option<Vec<u8>> = query.fetch_one(&self.readers).await?.try_get(0)?;
+        let mut blocks = packed.unwrap_or_default().as_chunks::<8>().0.as_chunks::<2>().0.to_vec();
+        blocks.sort_unstable();
+        let numbers = blocks
+            .into_iter()
+            .flat_map(|[block, members]| Number::all_in(block, i64::from_be_bytes(members)));
+        let numbers = Vec::from_iter(numbers.filter(|it| *it > after).take(limit as usize));
         Ok(numbers)
     }
 }
@@ -274,8 +288,25 @@ impl Search for SearchTerms {
     }
 
     fn count_stated<'a>(&'a self, terms: &'a [Term]) -> BoxFuture<'a, Result<u64, StoreError>> {
-        async move { Ok(self.stating(terms, Number::default(), u32::MAX).await?.len() as u64) }
+        async move { Ok(self.stating_in_order(terms, Number::default(), u32::MAX).await?.len() as u64) }
             .boxed()
+    }
+
+    fn find_each_stated<'a>(
+        &'a self,
+        searches: &'a [Vec<Term>],
+        limit: u32,
+    ) -> BoxFuture<'a, Result<Vec<Vec<Uuid>>, StoreError>> {
+        async move {
+        const IDS: &str = "SELECT id, number FROM submissions WHERE number IN (SELECT value FROM json_each(?))";
+        let mut found = Vec::new();
+        for terms in searches { found.push(self.stating_in_order(terms, Number::default(), limit).await?); }
+        let mut ids = std::collections::HashMap::<i64, Uuid>::new();
+        for row in db::query(IDS).bind(texts::array(found.iter().flatten().map(|it| it.0))).fetch_all(&self.readers).await? {
+            ids.insert(row.try_get(1)?, id_in(&row)?);
+        }
+        Ok(found.iter().map(|numbers| numbers.iter().filter_map(|it| ids.get(&it.0).copied()).collect()).collect())
+    }.boxed()
     }
 
     fn stated_among<'a>(

@@ -1,6 +1,6 @@
 //! A legal officer moves a case on.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
 
 use attestry_platform::cause::Cause;
 use attestry_policy::{
@@ -452,8 +452,7 @@ impl LegalService {
         key: &KeyRecord,
         submissions: &[Uuid],
     ) -> Result<bool, ServiceError> {
-        let owners: HashSet<_> =
-            self.kernel.records_of(submissions).await?.iter().map(|it| it.owner).collect();
+        let owners = self.kernel.owners_of(submissions).await?;
         self.kernel.is_among(key, owners).await
     }
 

@@ -194,12 +194,16 @@ impl LegalService {
             items,
             failures,
         };
-        let ids: Vec<Uuid> = answer.searched.found.iter().map(|found| found.0.id).collect();
+        let mut ids: Vec<Uuid> = answer.searched.found.iter().map(|found| found.0.id).collect();
         let sought = Arc::new(match (example, &looked_for.words) {
             _ if ids.is_empty() => return Ok(answer),
             (Some(example), _) => Sought::Like(example.clone()),
             (None, Some(_)) => {
-                Sought::Words(super::names::snippet_words(&[typed, others].concat()))
+                let words = super::names::snippet_words(&[typed, others].concat());
+                // Anonymized work matches by its declared names alone.
+                let without = self.intake.without_words(&ids, &words).await?;
+                ids.retain(|id| !without.contains(id));
+                Sought::Words(words)
             }
             (None, None) => return Ok(answer),
         });

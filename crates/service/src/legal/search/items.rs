@@ -133,7 +133,7 @@ impl LegalService {
             let mut revisions = self.item_reads.revisions.lock().await;
             let records = self.item_records().await?.into_iter();
             let items: HashMap<_, _> = records.map(|it| (revision_id(&it), it)).collect();
-            let known = search.find(&[term(&key, By::Indexed)], None, u32::MAX).await?;
+            let known = search.find_stated(&[term(&key, By::Indexed)], None, u32::MAX).await?;
             let (known, stale): (Vec<Uuid>, Vec<Uuid>) =
                 known.into_iter().partition(|id| items.contains_key(id));
             let known: HashSet<Uuid> = known.into_iter().collect();
@@ -197,7 +197,14 @@ impl LegalService {
     ) -> Result<HashSet<Uuid>, ServiceError> {
         let all = all.into_iter().chain([By::Indexed]);
         let terms: Vec<Term> = all.map(|by| term(&index.key, by)).collect();
-        Ok(self.kernel.ledger.search().find(&terms, None, u32::MAX).await?.into_iter().collect())
+        Ok(self
+            .kernel
+            .ledger
+            .search()
+            .find_stated(&terms, None, u32::MAX)
+            .await?
+            .into_iter()
+            .collect())
     }
 
     /// The items of one program or of all that match keywords, or whose contractor these name.
@@ -220,7 +227,8 @@ impl LegalService {
             }
             found.extend(self.having(index, [words, pairs].concat()).await?);
         }
-        for alternative in alternatives {
+        let has_people = index.items.values().any(|it| it.person.is_some());
+        for alternative in if has_people { alternatives } else { &[] } {
             let named = self.people_named(officer, program, alternative).await?;
             people.extend(named.into_iter().map(|person| person.id));
         }
@@ -271,7 +279,10 @@ impl LegalService {
         if looked_for.words.is_some() || looked_for.excerpt.is_some() || example.is_some() {
             let mut unread = self.having(&index, [By::Unreadable]).await?;
             unread.extend(&index.due);
-            answer.unread = left.iter().filter(|(id, _)| unread.contains(id)).count() as u64;
+            for (id, item) in &left {
+                answer.unread +=
+                    u64::from(unread.contains(id) && self.may_see_item(officer, item).await?);
+            }
         }
         if let Some(query) = &looked_for.words {
             let alternatives = alternatives(query)?;
@@ -291,6 +302,10 @@ impl LegalService {
         let not_yet_read: HashSet<&Uuid> = index.due.iter().collect();
         let (excerpt, mut read) = (looked_for.excerpt.as_deref().map(Excerpt::new).transpose()?, 0);
         for (id, record) in left {
+            // Asked only of matches, because it takes long for the attachments of a large case.
+            if !self.may_see_item(officer, record).await? {
+                continue;
+            }
             let example = example.filter(|_| !copies.contains(&id));
             let is_read = excerpt.is_some() || example.is_some();
             // It is counted as unread, and its reader may be stuck.
@@ -345,7 +360,6 @@ impl LegalService {
             if is_searched(item, officer, program)
                 && keeper.is_none_or(|person| person.is_some() && person == item.person)
                 && dates.contains(&item.stored_at)
-                && self.may_see_item(officer, item).await?
             {
                 left.push((*id, item));
             }

@@ -200,17 +200,18 @@ impl LegalService {
             Some(program) => vec![program.to_owned()],
             None => self.program_names().await?,
         };
-        let mut people = Vec::new();
-        for program in &programs {
-            people.extend(self.identity.people(program).await?);
-        }
+
         let address = query.contains('@').then(|| mailbox(query));
-        people.retain(|Person { details, .. }| {
+        let is_named = |details: &crate::identity::invitee::Invitee| {
             let name = words(&details.name);
             sought.iter().all(|word| name.contains(word))
                 || address.as_ref().is_some_and(|it| *it == mailbox(&details.email))
                 || details.external_id.as_deref().is_some_and(|id| id.eq_ignore_ascii_case(query))
-        });
+        };
+        let mut people = Vec::new();
+        for program in &programs {
+            people.extend(self.identity.people_where(program, &is_named).await?);
+        }
         Ok(people)
     }
 

@@ -119,16 +119,20 @@ impl LegalService {
         let search = self.kernel.ledger.search();
         let name = OrganizationName::parse(typed);
         let mut scores: HashMap<Uuid, usize> = HashMap::new();
-        for near in name.near_keys() {
-            let terms = Vec::from_iter(
-                [Fact::Near(&near)]
+        let near_keys = name.near_keys();
+        let terms = |near: &String| {
+            Vec::from_iter(
+                [Fact::Near(near)]
                     .into_iter()
                     .chain(program.map(|_| Fact::In(program)))
                     .map(|it| it.term(&key)),
-            );
-            for id in search.find_stated(&terms, None, CANDIDATES_MAX).await? {
-                *scores.entry(id).or_default() += near.len();
-            }
+            )
+        };
+        let searches = Vec::from_iter(near_keys.iter().map(terms));
+        for (near, found) in
+            near_keys.iter().zip(search.find_each_stated(&searches, CANDIDATES_MAX).await?)
+        {
+            found.into_iter().for_each(|id| *scores.entry(id).or_default() += near.len());
         }
         let mut candidates = Vec::from_iter(scores.keys().copied());
         candidates.sort_unstable_by_key(|id| (scores[id], Reverse(*id)));

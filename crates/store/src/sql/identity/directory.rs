@@ -259,6 +259,41 @@ async fn backlog(
 }
 
 impl Directory for SqlLedger {
+    fn profiles_among<'a>(&'a self, persons: &'a [Uuid]) -> Answer<'a, Vec<SealedPerson>> {
+        async move {
+            let sql = format!(
+                "SELECT id, profile FROM persons WHERE profile IS NOT NULL AND id IN {}",
+                placeholders(persons.len(), 1)
+            );
+            let query = persons.iter().fold(db::query_as(AssertSqlSafe(sql)), |query, id| {
+                query.bind(id.as_bytes().as_slice())
+            });
+            let rows: Vec<(Vec<u8>, Vec<u8>)> = query.fetch_all(&self.readers).await?;
+            rows.into_iter()
+                .map(|(id, profile)| {
+                    Ok(SealedPerson { id: person_of(&id)?, profile, external_id: None })
+                })
+                .collect()
+        }
+        .boxed()
+    }
+
+    fn owners_among<'a>(&'a self, submissions: &'a [Uuid]) -> Answer<'a, Option<Vec<Thumbprint>>> {
+        async move {
+            let sql = format!(
+                "SELECT DISTINCT owner FROM submissions WHERE id IN {}",
+                placeholders(submissions.len(), 1)
+            );
+            let query =
+                submissions.iter().fold(db::query_scalar(AssertSqlSafe(sql)), |query, id| {
+                    query.bind(id.as_bytes().as_slice())
+                });
+            let rows: Vec<Vec<u8>> = query.fetch_all(&self.readers).await?;
+            rows.iter().map(|it| thumbprint_of(it)).collect::<Result<_, _>>().map(Some)
+        }
+        .boxed()
+    }
+
     fn keys<'a>(&'a self, program: &'a str) -> Answer<'a, Vec<ListedKey>> {
         keys(&self.readers, program).boxed()
     }

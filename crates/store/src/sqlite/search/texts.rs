@@ -27,15 +27,18 @@ pub(super) fn array(values: impl Iterator<Item = i64>) -> String {
 /// Asks for the blocks that have text, from one on, each with the members that have all of so many terms in their
 /// files or in what was stated.
 fn having(terms: usize) -> String {
-    let shared = " & (coalesce((SELECT members FROM words WHERE block = n AND word = ?), 0)
-        | coalesce((SELECT members FROM terms WHERE term = ? AND block = unhex(printf('%016X', n))), 0))"
-        .repeat(terms);
+    let members = Vec::from_iter((0..terms).map(|at| {
+    let (word, term) = (2 * at + 2, 2 * at + 3);
+    format!("(coalesce((SELECT members FROM words WHERE block = n AND word = ?{word}), 0)
+            | coalesce((SELECT members FROM terms WHERE term = ?{term} AND block = unhex(printf('%016X', n))), 0))")
+}));
+    // Each word of a block is on another page, so the first that a block lacks ends its lookups.
+    let (each, all, limit) = (members.join(" AND "), members.join(" & "), 2 * terms + 2);
     format!(
         "WITH RECURSIVE blocks (n) AS (
-             SELECT (SELECT min(block) FROM words WHERE block >= ?)
-             UNION ALL SELECT (SELECT min(block) FROM words WHERE block > n) FROM blocks WHERE n IS NOT NULL
+             SELECT ?1 UNION ALL SELECT n + 1 FROM blocks WHERE n < (SELECT max(block) FROM words)
          )
-         SELECT n, -1{shared} AS found FROM blocks WHERE n IS NOT NULL AND found <> 0 LIMIT ?"
+         SELECT n, {all} FROM blocks WHERE CASE WHEN {each} THEN {all} END LIMIT ?{limit}"
     )
 }
 
@@ -94,6 +97,30 @@ impl SearchTerms {
 }
 
 impl Texts for SearchTerms {
+    fn without_words<'a>(
+        &'a self,
+        submissions: &'a [Uuid],
+        words: &'a [Term],
+    ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>> {
+        const WITHOUT: &str = "SELECT id FROM texts CROSS JOIN submissions USING (number)
+            WHERE number IN (SELECT value FROM json_each(?)) AND NOT is_due AND unread = 0 AND NOT EXISTS (
+                SELECT 1 FROM words WHERE block = number / 64 AND word IN (SELECT value FROM json_each(?)) AND members >> (number % 64) & 1)";
+        async move {
+            let connection = &mut *self.readers.acquire().await?;
+            let numbers =
+                array(numbers_of(connection, submissions).await?.into_values().map(|it| it.0));
+            db::query(WITHOUT)
+                .bind(numbers)
+                .bind(array(words.iter().map(short)))
+                .fetch_all(connection)
+                .await?
+                .iter()
+                .map(id_in)
+                .collect()
+        }
+        .boxed()
+    }
+
     fn attempts(&self) -> Option<&dyn Attempts> {
         Some(self)
     }
