@@ -29,7 +29,7 @@ pub(crate) fn release_statement(statement: &[u8], leaf: String) -> Option<String
     to_json(release.body()).ok().filter(|_| statement.leaf_hash().to_hex() == leaf)
 }
 
-/// The size of a state file, and the tasks of an evaluation release that it recalls or suspends.
+/// The size of a state file, the tasks of an evaluation release that it recalls or suspends, and the keys that have ended.
 #[pyfunction]
 pub(crate) fn unavailable(
     py: Python<'_>,
@@ -60,6 +60,9 @@ pub(crate) fn unavailable(
                 .or(is_in_doubt.then_some(Disposition::Suspended));
             tasks.extend(disposition.map(|it| (id, it)));
         }
-        to_json(&(known.size().0, tasks))
+        let ended = BTreeMap::from_iter(
+            known.key_ends().unwrap_or_default().iter().map(|(key, at)| (key.to_string(), at)),
+        );
+        to_json(&(known.size().0, tasks, ended))
     })
 }

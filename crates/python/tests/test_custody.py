@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+import sys
 import tarfile
 from pathlib import Path
 from zipfile import ZipFile
@@ -159,6 +160,9 @@ def test_a_recall_stops_a_run_and_every_copy_is_named(lab, cli, monkeypatch):
     ):
         assert all(it in text for it in ("judge: mockllm/judge", "expert: Dana Reyes", "expert: Grading Co.")), text
 
+    cli("export", "elsewhere/live", "--to", "Not Yet Logged", "--offline")
+    rescore = [str(next(Path("inspect-logs").glob("*.eval"))), "--action", "overwrite", "--output-file", "moved/a.eval"]
+    subprocess.run([Path(sys.executable).with_name("inspect"), "score", *rescore, "--model", "mockllm/m"], check=True)
     check = ("check", "elsewhere/live", *TRUST, "--status", "log.state")
     assert "older than these results" in cli(*check, exits=2)
     withdraw(third)
@@ -168,13 +172,13 @@ def test_a_recall_stops_a_run_and_every_copy_is_named(lab, cli, monkeypatch):
 
     with pytest.warns(UserWarning) as warned, pytest.raises(attestry.Refused, match="elsewhere/live"):
         lab.client.purge("release", **NOTHING_LEFT)
-    assert all(it in str([str(it.message) for it in warned]) for it in ('["live"]', "Dana Reyes"))
-    with pytest.warns(UserWarning), pytest.raises(attestry.Refused, match="inspect-logs"):
+    assert all(it in str([str(it.message) for it in warned]) for it in ('["live"]', "Dana Reyes", "Not Yet Logged"))
+    with pytest.warns(UserWarning), pytest.raises(attestry.Refused, match="inspect-logs.*moved/a.eval"):
         lab.client.purge("release", runs="elsewhere", **NOTHING_LEFT)
     Path("xdg/inspect_ai/generate").mkdir(parents=True, exist_ok=True)
     Path("xdg/inspect_ai/generate/request").touch()
     with pytest.warns(UserWarning) as warned:
-        assert lab.client.purge("release", runs=["elsewhere", "inspect-logs"], **NOTHING_LEFT)["confirmed"]
+        assert lab.client.purge("release", runs=["elsewhere", "inspect-logs", "moved"], **NOTHING_LEFT)["confirmed"]
     assert any("inspect_ai/generate" in str(it.message) for it in warned)
     assert not any(holding(Path(folder), name) for folder in ("elsewhere", "inspect-logs") for name in lab.ids)
 

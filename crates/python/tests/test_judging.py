@@ -1,15 +1,19 @@
 """What the judge receives, and what failures do to the score, without a service."""
 
 import asyncio
+import json
 import random
 import shutil
+import subprocess
 import uuid
+import venv
 import zipfile
 from pathlib import Path
 
+import pptx
 import pytest
 import scripted
-from attestry.evaluation import criteria, grading, judge, pages, render, stats
+from attestry.evaluation import criteria, experts, extract, grading, judge, pages, render, stats
 from attestry.evaluation.folder import RunFolder
 from attestry.evaluation.records import Budget, Comparison, Output, Settings, TaskInfo
 from attestry.evaluation.results import gather
@@ -200,9 +204,6 @@ def test_the_judges_markdown_has_no_html_links_or_images():
 
 @pytest.mark.deep
 def test_the_sandboxs_packages_install_and_write_office_files(tmp_path):
-    import subprocess
-    import venv
-
     definition = Path(render.__file__).with_name("sandbox")
     packages = (definition / "packages.txt").read_text().split()
     subprocess.run(["apt-get", "install", "--simulate", "--no-install-recommends", *packages], check=True)
@@ -221,3 +222,19 @@ page = reportlab.pdfgen.canvas.Canvas("a.pdf"); page.drawString(99, 99, "Quillme
     shutil.rmtree(tmp_path / "venv")
     documents = render.render(render.neutral_names(tmp_path.glob("a.*")), tmp_path / "out").documents
     assert ["Quillmere" in it.text for it in documents] == [True] * 4
+
+
+def test_html_output_and_hidden_slides_are_shown(tmp_path):
+    data = {"text/html": "<style>x</style><table><tr><td>North</td><td>7</td></tr></table>", "text/plain": "<HTML>"}
+    (tmp_path / "a.ipynb").write_text(json.dumps({"cells": [{"cell_type": "code", "outputs": [{"data": data}]}]}))
+    deck = pptx.Presentation(FILES / "judge-view/speaker-notes.pptx")
+    deck.slides[0].element.set("show", "0")
+    deck.save(tmp_path / "a.pptx")
+    assert "Output: North | 7" in extract.extract(tmp_path / "a.ipynb", "", 0, 1000)[0]
+    assert "Hidden slides:\nSlide 1: Storage plan" in extract.extract(tmp_path / "a.pptx", "", 0, 1000)[0]
+
+
+def test_experts_get_the_files_of_an_archive_under_neutral_names(tmp_path):
+    agent, human = {"mine.zip": FILES / "judge-view/bundle.zip"}, {"memo.txt": FILES / "leaks/thread/out/memo.txt"}
+    experts._write_sides(agent, human, experts.BlindPair("pair", "A"), tmp_path)
+    assert sorted(it.relative_to(tmp_path).as_posix() for it in tmp_path.glob("*/*")) == ["A/file-1.txt", "B/file-1.txt"]

@@ -2,6 +2,7 @@
 //!
 //! Contractors, reviewers and the evaluation harness all get their criteria from here.
 
+mod outline;
 mod points;
 mod table;
 #[cfg(test)]
@@ -11,9 +12,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Number, json};
 
 use self::{
+    outline::{Item, Section, items},
     points::{
-        POINTS, Points, is_heading_for, is_penalty_label, is_total, mentions_penalty,
-        mentions_points, points, words,
+        POINTS, Points, is_heading_for, is_penalty_label, is_total, mentions_points, points, words,
     },
     table::Table,
 };
@@ -81,17 +82,17 @@ pub fn criteria(text: &str) -> Vec<Criterion> {
 #[must_use]
 pub fn of_task(json: Option<&str>, text: Option<&str>) -> Rubric {
     #[derive(Deserialize)]
-    struct Item {
+    struct Entry {
         criterion: String,
         #[serde(alias = "points", alias = "weight")]
         score: Option<serde_json::Value>,
     }
-    let criterion = |Item { criterion, score }| {
+    let criterion = |Entry { criterion, score }| {
         let score =
             score.map_or(Some(ONE), |it| points(it.to_string().trim_matches('"')))?.number();
         (!criterion.is_empty()).then_some(Criterion { score, criterion })
     };
-    let items = json.and_then(|it| serde_json::from_str::<Vec<Item>>(it).ok());
+    let items = json.and_then(|it| serde_json::from_str::<Vec<Entry>>(it).ok());
     let listed: Option<Vec<Criterion>> =
         items.and_then(|it| it.into_iter().map(criterion).collect());
     let mut written = read(text.or(json.filter(|_| listed.is_none())).unwrap_or_default());
@@ -119,43 +120,41 @@ pub fn read(text: &str) -> Rubric {
     let lines = classify(text);
     let has_points = lines.iter().any(|(_, it)| matches!(it, Line::Scored(_) | Line::Unreadable));
     let (mut criteria, mut notes, mut doubts) = (Vec::new(), Vec::new(), Vec::new());
-    // A heading or sentence about penalties whose effect is unclear, until a sign settles it.
-    let (mut is_penalty, mut unclear) = (false, None);
+    let mut section = Section::default();
     let mut add = |points: Points, criterion: String| {
         criteria.push(Criterion { score: points.number(), criterion })
     };
     let has_negative = lines
         .iter()
         .any(|(_, it)| matches!(it, Line::Scored(all) if all.iter().any(|it| it.0.value < 0.0)));
-    for (number, (source, line)) in lines.into_iter().enumerate() {
+    for (number, (Item { text: source, depth }, line)) in lines.into_iter().enumerate() {
         let is_heading = matches!(line, Line::Heading(_));
+        section.reach(depth);
+        let mut scored = Vec::new();
         match line {
             Line::Layout => {}
-            Line::Unreadable => doubts.push(source),
-            Line::Scored(all) => {
-                for (points, text) in all {
-                    doubts.extend(unclear.take_if(|_| !points.has_sign && !is_penalty));
-                    let is_labeled =
-                        text.split_once(':').is_some_and(|(label, _)| is_penalty_label(label));
-                    add(points.as_penalty(is_penalty || is_labeled), text);
-                }
-            }
-            Line::Text { text, is_item: true } if !is_penalty_label(&text) => match has_points {
-                true => doubts.push(source),
-                false => add(ONE.as_penalty(is_penalty), text),
-            },
+            Line::Scored(all) => scored = all,
+            Line::Text { is_item: true, .. } if section.is_notes => notes.push(source),
+            Line::Text { text, is_item: true } if !has_points => scored.push((ONE, text)),
+            Line::Unreadable | Line::Text { is_item: true, .. } => doubts.push(source),
             Line::Heading(text) | Line::Text { text, .. } => {
                 let is_title =
-                    words(&text).count() <= 2 || number == 0 && crate::guess::names_rubric(&text);
-                // A sentence does not end a section.
-                is_penalty =
-                    is_penalty_label(&text) || is_penalty && !is_heading && text.ends_with('.');
-                unclear = (mentions_penalty(&text) && !has_negative).then(|| source.clone());
+                    number == 0 && (words(&text).count() <= 2 || crate::guess::names_rubric(&text));
+                section.enter(&text, depth);
                 notes.extend(
-                    (!(is_heading || is_penalty_label(&text) || is_title && number == 0))
-                        .then_some(source),
+                    (!(is_heading || is_title || is_penalty_label(&text))).then_some(source),
                 );
             }
+        }
+        for (points, text) in scored {
+            let is_penalty = section.is_penalty()
+                || text.split_once(':').is_some_and(|(label, _)| is_penalty_label(label));
+            // An author who writes a minus sign anywhere would have written one here.
+            doubts.extend(
+                section.unclear.take_if(|_| !points.has_sign && !is_penalty && !has_negative),
+            );
+            section.has_criteria = true;
+            add(points.as_penalty(is_penalty), text);
         }
     }
     if !doubts.is_empty() {
@@ -183,6 +182,11 @@ pub(crate) fn has_scored_lines(text: &str) -> bool {
 }
 
 impl Line {
+    fn value(&self) -> Option<f64> {
+        let Self::Scored(all) = self else { return None };
+        Some(all.iter().map(|it| it.0.value).sum())
+    }
+
     fn of_text(text: &str, is_item: bool) -> Self {
         if is_total(text) {
             return Self::Layout;
@@ -216,15 +220,15 @@ fn is_threshold(text: &str) -> bool {
 }
 
 /// Each line's text, and what it is.
-fn classify(text: &str) -> Vec<(String, Line)> {
+fn classify(text: &str) -> Vec<(Item, Line)> {
     let (mut table, mut is_spaced_table, mut lines) = (Table::default(), false, Vec::new());
-    for (text, is_item) in items(text) {
+    for Item { text, depth } in items(text) {
         // A PDF's table has only spaces between its cells.
         let cells = text
             .rsplit_once(' ')
             .filter(|_| is_spaced_table)
             .and_then(|(text, last)| Some((points(last)?, text.to_owned())));
-        let line = match (Line::of_text(&text, is_item), cells) {
+        let line = match (Line::of_text(&text, depth > 0), cells) {
             _ if text.contains(['|', '\t']) => table.read(&text),
             (Line::Text { .. } | Line::Unreadable, Some(cells)) => Line::Scored(vec![cells]),
             (Line::Text { .. }, _)
@@ -242,50 +246,28 @@ fn classify(text: &str) -> Vec<(String, Line)> {
             }
             (line, _) => line,
         };
-        lines.push((text, line));
+        lines.push((Item { text, depth }, line));
+    }
+    for at in (0..lines.len()).rev() {
+        let (item, line) = &lines[at];
+        let below = Vec::from_iter(
+            lines[at + 1..]
+                .iter()
+                .take_while(|it| it.0.depth > item.depth)
+                .filter_map(|it| it.1.value()),
+        );
+        let is_sum =
+            |own: f64| (below.iter().filter(|it| **it * own > 0.0).sum::<f64>() - own).abs() < 1e-6;
+        // An item with scored items below it is their heading.
+        lines[at].1 = match line.value() {
+            _ if below.is_empty() || item.text.contains(['|', '\t']) => continue,
+            Some(own) if is_sum(own) => Line::Heading(item.text.clone()),
+            Some(_) if item.depth > 0 && below.iter().any(|it| *it > 0.0) => Line::Unreadable,
+            None if matches!(line, Line::Text { is_item: true, .. }) => {
+                Line::Heading(item.text.clone())
+            }
+            _ => continue,
+        };
     }
     lines
-}
-
-/// A bullet, or a number such as `3.`, `2.1.`, `b)` or `(iv)`.
-fn is_marker(word: &str) -> bool {
-    let is_label = |it: &str| {
-        it.parse::<u8>().is_ok() && !it.starts_with('+')
-            || it.len() == 1 && it.chars().all(char::is_alphabetic)
-            || !it.is_empty() && it.chars().all(|it| "ivxIVX".contains(it))
-    };
-    ["-", "*", "•", "–", "◦", "▪", "☐"].contains(&word)
-        || word
-            .strip_suffix(['.', ')'])
-            .is_some_and(|it| it.trim_start_matches('(').split('.').all(is_label))
-}
-
-/// The lines without bullets and numbering, with wrapped lines joined, each with whether it is a list item.
-fn items(text: &str) -> Vec<(String, bool)> {
-    let mut items: Vec<(String, bool)> = Vec::new();
-    let text = text.replace("**", "").replace('\u{a0}', " ");
-    for row in text.split(['\n', '\r']).filter(|line| line.contains(char::is_alphanumeric)) {
-        let line = row.trim();
-        let is_row = |it: &str| it.contains(['|', '\t']);
-        match (
-            line.split_once([' ', '\t']).filter(|(first, rest)| is_marker(first) && !is_row(rest)),
-            items.last_mut(),
-        ) {
-            (Some((_, text)), _) => {
-                items.push((text.trim().trim_start_matches("[ ] ").to_owned(), true))
-            }
-            _ if is_row(line) => items.push((row.to_owned(), false)),
-            (None, Some((last, _)))
-                if line.starts_with(char::is_lowercase)
-                    && !is_row(last)
-                    && !last.ends_with(':')
-                    && !is_penalty_label(line)
-                    && points::trailing(last).is_none() =>
-            {
-                last.extend([" ", line])
-            }
-            _ => items.push((line.to_owned(), false)),
-        }
-    }
-    items
 }

@@ -232,6 +232,7 @@ def _check(given: Namespace) -> Reply:
         raise UnusableInput(f"--without: the results have no task {min(unknown)}")
     rows = [row for row in results.rows if row.task_id not in without]
     lines = [f"Verified: the results of {settings.model} on {len(results.task_ids)} tasks of {settings.release}"]
+    lines.append(f"Release: {settings.program} {settings.version}")
     lines += [f"Entry {use.index}: run {use.run}, signed by {use.issuer}" for use in uses]
     lines += [f"Left out: {task}" for task in sorted(without)]
     lines = [*map(printable, lines), describe(results, proof.release_size, rows)]
@@ -249,6 +250,8 @@ def _check(given: Namespace) -> Reply:
         return "\n".join(lines), value
     value["current"] = current = summarize([row for row in rows if row.task_id not in proof.status.tasks])
     lines.append(f"Recalled or suspended, in the log's first {proof.status.size} entries: {len(proof.status.tasks)}")
+    for key in sorted({use.issuer for use in uses} & proof.status.ended_keys.keys()):
+        lines.append(f"The signing key {key} was revoked or replaced by entry {proof.status.ended_keys[key]}.")
     lines += [f"Now {disposition}: {task}" for task, disposition in proof.status.tasks.items()]
     lines += [f"Win rate without them: {current.win_rate or 'none'}"] if proof.status.tasks else []
     return "\n".join(lines), value

@@ -81,6 +81,8 @@ class Unavailable:
     """How much of the log the state file covers."""
     tasks: dict[str, str]
     """`recalled` or `suspended`, by task."""
+    ended_keys: dict[str, int]
+    """The entry that revoked or replaced each key."""
 
 
 def unavailable(state: Path, trust: Path, judged_at: int, ids: Iterable[str], since: int | None = None) -> Unavailable:

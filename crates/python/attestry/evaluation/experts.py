@@ -2,6 +2,7 @@
 
 import hmac
 import shutil
+import tempfile
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import combinations, count
@@ -12,7 +13,8 @@ from . import names, statements
 from .dataset import Cleared
 from .folder import RunFolder
 from .processes import run_script
-from .records import Choice, ExpertVerdicts, Outcome, TaskInfo, Unsigned
+from .records import Choice, ExpertVerdicts, Outcome, Rendering, TaskInfo, Unsigned
+from .render import unpacked
 from .results import POINTS, Result
 from .sheet import read_sheet, write_sheet
 from .stats import Agreement, Estimate, agreement, bounded
@@ -79,13 +81,8 @@ def export_pairs(run: RunFolder, cleared: Cleared, to: Sequence[str] = (), clien
     for row in rows:
         pair, info = blind(key, row.task_id, row.epoch), cleared.tasks[row.task_id]
         files = run.task(row.task_id, row.epoch)
-        both = files.agent_files(), files.human_files(info)
-        labels = names.for_pair(list(both[0]), list(both[1]))
-        agent, human = (dict(zip(own, it.values(), strict=True)) for own, it in zip(labels, both, strict=True))
         _write_task(info, out / pair.name)
-        # Always A first, so that file times reveal nothing.
-        for side in "AB":
-            _write_side(agent if side == pair.agent else human, out / pair.name / side)
+        _write_sides(files.agent_files(), files.human_files(info), pair, out / pair.name)
         listed.append(pair.name)
     (out / "README.txt").write_text(INSTRUCTIONS)
     write_sheet(out / "verdicts.xlsx", sorted(listed))
@@ -99,6 +96,23 @@ def _write_task(info: TaskInfo, folder: Path) -> None:
         target = folder / "reference" / name
         target.parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(source, target)
+
+
+def _write_sides(agent: dict[str, Path], human: dict[str, Path], pair: BlindPair, folder: Path) -> None:
+    with tempfile.TemporaryDirectory(dir=folder) as scratch:
+        agent, human = (_without_archives(files, Path(scratch)) for files in (agent, human))
+        labels = names.for_pair(list(agent), list(human))
+        own, other = (dict(zip(new, it.values(), strict=True)) for new, it in zip(labels, (agent, human), strict=True))
+        # Always A first, so that file times reveal nothing.
+        for side in "AB":
+            _write_side(own if side == pair.agent else other, folder / side)
+
+
+def _without_archives(files: dict[str, Path], scratch: Path) -> dict[str, Path]:
+    """An archive's members have names and properties too. It stays packed only if unpacking would lose something."""
+    lost = Rendering(documents=[])
+    members = dict(unpacked(files, scratch, lost))
+    return files if lost.omitted or lost.failed else members
 
 
 def _write_side(files: dict[str, Path], folder: Path) -> None:

@@ -5,8 +5,10 @@ Usage: extract.py SOURCE RESULT_JSON PAGE_PREFIX MAX_PAGES MAX_CHARACTERS [CALCU
 
 import base64
 import ctypes
+import html
 import io
 import json
+import re
 import sys
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
@@ -108,8 +110,16 @@ class Extraction:
                 elif "ename" in output:
                     text.add(f"Error: {output['ename']}: {output.get('evalue', '')}")
                 else:
-                    shown = output.get("text") or data.get("text/markdown") or data.get("text/plain")
+                    rich = data.get("text/markdown") or data.get("text/latex") or _text_of(data.get("text/html", ""))
+                    # Beside a format that is not read, the plain text is only the name of an object.
+                    shown = output.get("text") or rich or (len(data) == 1 and data.get("text/plain"))
                     text.add(f"Output: {''.join(shown or '(in a format that cannot be shown)')}")
+
+
+def _text_of(markup: str | list[str]) -> str:
+    text = " ".join(re.sub(r"(?is)<(script|style)\b.*?</\1>", "", "".join(markup)).split())
+    text = re.sub(r"(?i)</(tr|p|li|div|h\d)>|<br\W*>", "\n", re.sub(r"(?i)</t[dh]>", " | ", text))
+    return html.unescape(re.sub(r"<[^<>]*>", "", text)).strip()
 
 
 def _annotations(pdfium: Any, page: Any) -> Iterator[str]:

@@ -63,6 +63,8 @@ class RunFolder:
 
 def find_runs(path: Path) -> list[RunFolder]:
     """The run folders at or below `path`."""
+    if not path.is_dir():
+        raise UnusableInput(f"{path} is not a folder")
     run = RunFolder(path)
     if run.manifest.is_file():
         return [run]

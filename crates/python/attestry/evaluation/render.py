@@ -48,7 +48,7 @@ def render(files: dict[str, Path], target: Path) -> Rendering:
     target.mkdir(parents=True, exist_ok=True)
     rendering, conversions = Rendering(documents=[], version=VERSION), 0
     with tempfile.TemporaryDirectory(dir=target.absolute()) as scratch:
-        for number, (name, path) in enumerate(_unpacked(files, Path(scratch), rendering), 1):
+        for number, (name, path) in enumerate(unpacked(files, Path(scratch), rendering), 1):
             with path.open("rb") as file:
                 document = Document(name=name, sha256=hashlib.file_digest(file, "sha256").hexdigest())
             suffix = names.suffix_of(name) or names.suffix_of(path)
@@ -71,7 +71,7 @@ def render(files: dict[str, Path], target: Path) -> Rendering:
     return fitted
 
 
-def _unpacked(files: dict[str, Path], scratch: Path, rendering: Rendering) -> Iterator[tuple[str, Path]]:
+def unpacked(files: dict[str, Path], scratch: Path, rendering: Rendering) -> Iterator[tuple[str, Path]]:
     """The files, with the members of archives in their place. What is left out is noted in `rendering`."""
     waiting, archives, count = list(reversed(files.items())), 0, 0
     while waiting and count < unpack.MAX_FILES:

@@ -1,14 +1,16 @@
 """The Inspect scorers and metrics. They report what `grading` saved in the run folder."""
 
 import math
+from pathlib import Path
 from typing import TYPE_CHECKING
 from weakref import WeakKeyDictionary
 
+from click import get_current_context
 from inspect_ai.model import get_model, model_roles
 from inspect_ai.scorer import Metric, SampleScore, Score, Scorer, Target, Value, metric, scorer, stderr
 from inspect_ai.solver import TaskState
 
-from .. import Client
+from .. import Client, _native
 from . import judge
 from .folder import RunFolder
 from .grading import Materials as Materials
@@ -117,6 +119,10 @@ async def _grade_again(folder: str, task_id: str, epoch: int) -> RunFolder | Non
     """For `inspect score`, which announces neither its start nor its end: the last attempt signs the results."""
     from .regrade import Regrading
 
+    command = get_current_context(silent=True)
+    for name in ("log_file", "output_file"):
+        if command and (path := command.params.get(name)):
+            _native.remember_run(Path(path).absolute())
     source = RunFolder(folder)
     if not source.task(task_id, epoch).output.exists():
         return source

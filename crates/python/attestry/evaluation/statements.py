@@ -139,6 +139,8 @@ def open_proof(folder: Path, trust: Path, state: Path | None) -> Proof:
         read_results(RunFolder(folder))
     results, uses = check(folder, trust)
     release, status = _release_of(folder, results, uses), None
+    if release and (release["program"], release["version"]) != (results.settings.program, results.settings.version):
+        raise _failure("release-differs", "the results give another name for the release than its statement")
     if state:
         # Without the release's statement, assume that every recall reaches it.
         status = unavailable(state, trust, release["judged_at"] if release else 0, results.task_ids)

@@ -120,7 +120,7 @@ impl Numbering {
         );
         counters[depth + 1..].fill(None);
         if format.as_deref() == Some("bullet") {
-            return Some("-".to_owned());
+            return Some(["-", "◦", "▪"][depth % 3].to_owned());
         }
         let mut label = pattern?;
         for (at, counter) in counters.iter_mut().enumerate().take(depth + 1) {

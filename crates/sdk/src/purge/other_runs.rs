@@ -75,6 +75,19 @@ fn inspect_caches() -> Vec<PathBuf> {
     BTreeSet::from_iter(folders).into_iter().filter(has_files).collect()
 }
 
+/// The experts for whom a run exported recalled work while it was offline.
+fn unlogged_experts(run: &Path, recalls: &Recalls) -> Vec<String> {
+    let listed: serde_json::Value = fs::read(run.join("unsigned.json"))
+        .ok()
+        .and_then(|it| serde_json::from_slice(&it).ok())
+        .unwrap_or_default();
+    let experts = listed["experts"].as_object().into_iter().flatten();
+    experts
+        .filter(|(_, tasks)| recalls.from_release.occurs_in(tasks.to_string().as_bytes()))
+        .map(|(name, _)| format!("expert: {name}"))
+        .collect()
+}
+
 /// Warns of runs, graders and caches that may have the recalled work, and returns the places that certainly do.
 pub(super) async fn find(
     client: &Client,
@@ -96,18 +109,23 @@ pub(super) async fn find(
                 only.iter().any(|id| recalled.contains(id))
             })
     });
-    let folders = purged.iter().flat_map(WalkDir::new).flatten().filter(|it| it.file_name() == RUN);
-    let seen =
-        BTreeSet::from_iter(folders.filter_map(|it| setting_of_run(it.path().parent()?, "run")));
+    let manifests =
+        purged.iter().flat_map(WalkDir::new).flatten().filter(|it| it.file_name() == RUN);
+    let (folders, places) = (
+        Vec::from_iter(manifests.filter_map(|it| it.path().parent().map(Path::to_owned))),
+        known_places(),
+    );
+    let seen = BTreeSet::from_iter(folders.iter().filter_map(|it| setting_of_run(it, "run")));
     let (graders, evaluations): (Vec<_>, Vec<_>) =
         uses.iter().partition(|it| names_grader(&it.kind, &it.run, &it.model));
     let unseen = BTreeSet::from_iter(
         evaluations.iter().map(|it| run_of(&it.run).to_owned()).filter(|it| !seen.contains(it)),
     );
-    let graders = BTreeSet::from_iter(graders.iter().map(|it| it.model.clone()));
+    let unlogged = folders.iter().chain(&places).flat_map(|it| unlogged_experts(it, &recalls));
+    let graders = BTreeSet::from_iter(graders.iter().map(|it| it.model.clone()).chain(unlogged));
     let caches = if uses.is_empty() { Vec::new() } else { inspect_caches() };
     let mut copies: Vec<PathBuf> = Vec::new();
-    for place in known_places() {
+    for place in places {
         let has_any = |it: &PathBuf| {
             runs::purge(std::slice::from_ref(it), &recalls, &Progress::default())
                 .is_ok_and(|found| !found.is_empty())

@@ -110,13 +110,50 @@ pub(super) fn is_total(text: &str) -> bool {
         && words(text).all(|word| TOTALS.iter().chain(&POINTS).any(|it| *it == word))
 }
 
-pub(super) fn mentions_penalty(text: &str) -> bool {
+/// Whether a heading or a sentence may be about what a deliverable must not do.
+pub(super) fn hints_at_penalty(text: &str) -> bool {
+    const STEMS: [&str; 14] = [
+        "fail",
+        "error",
+        "mistake",
+        "avoid",
+        "disqualif",
+        "prohibit",
+        "forbid",
+        "unacceptable",
+        "violation",
+        "dealbreaker",
+        "never",
+        "reject",
+        "fehler",
+        "verbot",
+    ];
+    let text = format!(" {} ", Vec::from_iter(words(text)).join(" "));
+    mentions_penalty(&text)
+        || STEMS.iter().any(|it| text.contains(&format!(" {it}")))
+        || [" not ", " off ", " don t", " red flag", " deal breaker", " nicht "]
+            .iter()
+            .any(|it| text.contains(it))
+}
+
+fn mentions_penalty(text: &str) -> bool {
     words(text).any(|word| PENALTIES.contains(&word.as_str()))
 }
 
 /// Whether a text says nothing but that points are taken away. "Tax deductions" is a subject.
 pub(super) fn is_penalty_label(text: &str) -> bool {
-    let label = text.trim_start_matches('(').split('(').next().unwrap_or(text);
+    let label = text.trim_start_matches('(').split('(').next().unwrap_or(text).to_lowercase();
+    let label = &[
+        "take off",
+        "take away",
+        "points off",
+        "red flags",
+        "automatic failures",
+        "automatic fails",
+        "automatic fail",
+    ]
+    .iter()
+    .fold(label, |label, it| label.replace(it, "penalty"));
     mentions_penalty(label)
         && words(label)
             .all(|word| PENALTIES.iter().chain(&FILLERS).chain(&POINTS).any(|it| *it == word))
