@@ -108,10 +108,13 @@ impl IntakeService {
             }
             Pattern::Text { phrases, .. } => phrases,
         };
-        let mut found = Vec::new();
+        // Most candidates for a name have the phrase, so the first page is small.
+        let (mut found, mut size) =
+            (Vec::new(), limit.saturating_mul(2).clamp(1, CANDIDATES_AT_ONCE));
         loop {
-            let mut page = search.find(terms, after, CANDIDATES_AT_ONCE).await?;
-            let is_last = page.len() < CANDIDATES_AT_ONCE as usize;
+            let mut page = search.find(terms, after, size).await?;
+            let is_last = page.len() < size as usize;
+            size = CANDIDATES_AT_ONCE;
             after = page.last().copied();
             for pairs in phrases {
                 let having = self.with_phrase(key, pairs, &page).await?;

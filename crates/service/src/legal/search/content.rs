@@ -17,7 +17,7 @@ use attestry_proof::{
 use attestry_scrub::Transcript;
 use attestry_store::ledger::KeyRecord;
 use attestry_worker::Lane;
-use futures_util::future::join_all;
+use futures_util::future::{join_all, try_join_all};
 use uuid::Uuid;
 
 use super::{FoundItems, LookedFor, ReaderFailure, Searched, query::alternatives};
@@ -157,8 +157,34 @@ impl LegalService {
         example: Option<&Sketch>,
         stated: &Stated,
     ) -> Result<ContentSearched, Rejection> {
-        let (searched, unread) =
-            Box::pin(self.search_like(officer, (looked_for, is_held), example, stated)).await?;
+        let hints = async {
+            let program = self.program_to_search(officer, looked_for).await?;
+            let typed =
+                looked_for.words.as_deref().map(alternatives).transpose()?.unwrap_or_default();
+            Ok::<_, Rejection>(match typed.is_empty() || looked_for.after.is_some() {
+                true => Default::default(),
+                false => {
+                    self.intake.follow_newest().await?;
+                    self.name_hints(program.as_deref(), &typed).await?
+                }
+            })
+        };
+        // Each takes about half of the time.
+        let (found, hints) = tokio::join!(
+            Box::pin(self.search_like(officer, (looked_for, is_held), example, stated)),
+            Box::pin(hints)
+        );
+        let ((searched, unread), (names, sources)) = (found?, hints?);
+        let mut noting = Vec::new();
+        for id in sources {
+            noting.push(self.kernel.note_access(
+                officer,
+                id,
+                (AccessAct::View, AccessObject::Record),
+                stated,
+            ));
+        }
+        try_join_all(noting).await?;
         let items = match looked_for.after {
             None if !is_held => {
                 let within = (officer, searched.program.as_deref());
@@ -180,11 +206,6 @@ impl LegalService {
         }
         let typed = looked_for.words.as_deref().map(alternatives).transpose()?.unwrap_or_default();
         let others = self.other_names(searched.program.as_deref(), &typed).await?;
-        let mut names = NameHints::default();
-        if !typed.is_empty() && looked_for.after.is_none() {
-            names = Box::pin(self.name_hints(officer, searched.program.as_deref(), &typed, stated))
-                .await?;
-        }
         let mut answer = ContentSearched {
             names,
             searched,

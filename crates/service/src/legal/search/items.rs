@@ -326,7 +326,9 @@ impl LegalService {
             if !is_gone && self.item_has(&item, excerpt.as_ref(), example).await? {
                 answer.total += 1;
                 let mut found = FoundItem { record: item.record, title: None, paths: Vec::new() };
-                if self.may_read_item(officer, record).await? {
+                if record.kind == ItemKind::Attachments
+                    || self.may_read_item(officer, record).await?
+                {
                     found.title = item.title;
                     found.paths.extend(item.files.into_iter().map(|file| file.path));
                 }

@@ -7,9 +7,7 @@ use std::{
 
 use attestry_api::legal::organizations::NameHints;
 use attestry_drafting::organizations::{OrganizationName, declared_keys, keys};
-use attestry_proof::payload::access::{AccessAct, AccessObject};
-use attestry_store::ledger::KeyRecord;
-use futures_util::future::try_join_all;
+
 use uuid::Uuid;
 
 use super::names::as_name;
@@ -19,7 +17,7 @@ use crate::{
         index::TERMS, organizations::Registry, party_index::Fact, texts::unless_damaged,
         words::words,
     },
-    kernel::{access::Stated, case_access::OPERATIONS},
+    kernel::case_access::OPERATIONS,
     legal::LegalService,
 };
 
@@ -59,15 +57,14 @@ pub(super) fn recorded(registry: &Registry, program: Option<&str>, typed: &str) 
 }
 
 impl LegalService {
-    /// The hints for a search that was authorized for one program or for all. A suggestion that comes from a submission is logged
-    /// as an access to it.
+    /// The hints for a search that was authorized for one program or for all. They come with the submissions that suggestions are from,
+    /// and the caller must log an access to each of those before it shows them.
     pub(super) async fn name_hints(
         &self,
-        officer: &KeyRecord,
+
         program: Option<&str>,
         alternatives: &[String],
-        stated: &Stated,
-    ) -> Result<NameHints, ServiceError> {
+    ) -> Result<(NameHints, Vec<Uuid>), ServiceError> {
         let also_searched = self.other_names(program, alternatives).await?;
         let typed = Vec::from_iter(alternatives.iter().filter_map(|it| as_name(it)));
         let mut searched = BTreeSet::from_iter(
@@ -88,25 +85,19 @@ impl LegalService {
         found.sort_unstable();
         found.retain(|(_, name, _)| keys(name).into_iter().all(|key| searched.insert(key)));
         found.truncate(SUGGESTIONS_MAX);
-        let mut noting = Vec::new();
-        for submission in found.iter().filter_map(|it| it.2) {
-            noting.push(self.kernel.note_access(
-                officer,
-                submission,
-                (AccessAct::View, AccessObject::Record),
-                stated,
-            ));
-        }
-        try_join_all(noting).await?;
-        Ok(NameHints {
-            also_searched,
-            suggestions: found.into_iter().map(|(_, name, _)| name).collect(),
-            undisclosed: self
-                .intake
-                .count_with(program, Fact::EndClientUndisclosed, Fact::EndClientNamed)
-                .await?,
-            unanswered: self.intake.count_with(program, Fact::HasParty, Fact::Answered).await?,
-        })
+        let sources = found.iter().filter_map(|it| it.2).collect();
+        Ok((
+            NameHints {
+                also_searched,
+                suggestions: found.into_iter().map(|(_, name, _)| name).collect(),
+                undisclosed: self
+                    .intake
+                    .count_with(program, Fact::EndClientUndisclosed, Fact::EndClientNamed)
+                    .await?,
+                unanswered: self.intake.count_with(program, Fact::HasParty, Fact::Answered).await?,
+            },
+            sources,
+        ))
     }
 
     /// Similar names that contractors declared. The index holds no name, so one submission is opened for each.
