@@ -145,6 +145,10 @@ def test_a_recall_stops_a_run_and_every_copy_is_named(lab, cli, monkeypatch):
     cli("export", "elsewhere/live", "--to", "Dana Reyes")
     assert "not in the log yet" in cli("export", "elsewhere/live", "--to", "Grading Co.", "--offline")
     cli("score", "elsewhere")
+    cli("export", "elsewhere/live", "--to", "Not Yet Logged", "--offline")
+    Path("moved").mkdir()
+    rescore = [str(next(Path("inspect-logs").glob("*.eval"))), "--action", "overwrite", "--output-file", "moved/a.eval"]
+    subprocess.run([Path(sys.executable).with_name("inspect"), "score", *rescore, "--model", "mockllm/m"], check=True)
     Path("letter.txt").write_text("Please erase this.")
     legal = ("--key", "legal.pem")
     case = answered("case", "open", "--ground", "gdpr-erasure", "--received", "letter.txt", *legal)["case"]
@@ -160,9 +164,6 @@ def test_a_recall_stops_a_run_and_every_copy_is_named(lab, cli, monkeypatch):
     ):
         assert all(it in text for it in ("judge: mockllm/judge", "expert: Dana Reyes", "expert: Grading Co.")), text
 
-    cli("export", "elsewhere/live", "--to", "Not Yet Logged", "--offline")
-    rescore = [str(next(Path("inspect-logs").glob("*.eval"))), "--action", "overwrite", "--output-file", "moved/a.eval"]
-    subprocess.run([Path(sys.executable).with_name("inspect"), "score", *rescore, "--model", "mockllm/m"], check=True)
     check = ("check", "elsewhere/live", *TRUST, "--status", "log.state")
     assert "older than these results" in cli(*check, exits=2)
     withdraw(third)
@@ -181,6 +182,11 @@ def test_a_recall_stops_a_run_and_every_copy_is_named(lab, cli, monkeypatch):
         assert lab.client.purge("release", runs=["elsewhere", "inspect-logs", "moved"], **NOTHING_LEFT)["confirmed"]
     assert any("inspect_ai/generate" in str(it.message) for it in warned)
     assert not any(holding(Path(folder), name) for folder in ("elsewhere", "inspect-logs") for name in lab.ids)
+
+    key = lab.client.uses("live")[0]["key"]
+    command("key", "revoke", "--reason", "compromised", "--yes", "--key", "admin.pem", "--", key)
+    officer = attestry.Client(key="legal.pem")
+    wait_until(lambda: officer.sync("log.state") and "was revoked or replaced" in cli(*check))
 
 
 def test_a_run_of_the_first_results_format_still_opens(tmp_path, monkeypatch, cli):

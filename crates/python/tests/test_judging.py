@@ -10,6 +10,7 @@ import venv
 import zipfile
 from pathlib import Path
 
+import openpyxl
 import pptx
 import pytest
 import scripted
@@ -192,8 +193,10 @@ def test_an_answer_among_the_references_is_flagged(tmp_path, case, given):
 
 def test_an_edited_copy_of_the_answer_is_flagged(tmp_path):
     memo = (FILES / "leaks/thread/out/memo.txt").read_bytes()
-    files = attempt(RunFolder(tmp_path), {"a.md": b"# Memo\n" + memo.upper()}, {"memo.txt": memo})
-    assert graded(files, scripted.judge()).flags == ["answer-copied"]
+    files = attempt(
+        RunFolder(tmp_path), {"a.md": b"filler\n" * 20_000 + memo.upper() + b"filler\n" * 20_000}, {"memo.txt": memo}
+    )
+    assert graded(files, scripted.judge()).flags == ["shortened", "answer-copied"]
 
 
 def test_the_judges_markdown_has_no_html_links_or_images():
@@ -237,4 +240,15 @@ def test_html_output_and_hidden_slides_are_shown(tmp_path):
 def test_experts_get_the_files_of_an_archive_under_neutral_names(tmp_path):
     agent, human = {"mine.zip": FILES / "judge-view/bundle.zip"}, {"memo.txt": FILES / "leaks/thread/out/memo.txt"}
     experts._write_sides(agent, human, experts.BlindPair("pair", "A"), tmp_path)
-    assert sorted(it.relative_to(tmp_path).as_posix() for it in tmp_path.glob("*/*")) == ["A/file-1.txt", "B/file-1.txt"]
+    assert sorted(it.relative_to(tmp_path).as_posix() for it in tmp_path.glob("*/*")) == [
+        "A/file-1.txt",
+        "B/file-1.txt",
+    ]
+
+
+def test_a_recalculated_path_does_not_say_whose_file_it_is(tmp_path):
+    book = openpyxl.Workbook()
+    book.active["A1"] = '=CELL("filename")'
+    book.save(tmp_path / "a.xlsx")
+    (document,) = render.render({"a.xlsx": tmp_path / "a.xlsx"}, tmp_path / "agent").documents
+    assert "file-1.xlsx" in document.text and "agent" not in document.text

@@ -69,7 +69,7 @@ pub fn contains_rubric(text: &str) -> bool {
     let is_heading = |line: &str| {
         line.split_whitespace().count() <= 4 && !line.ends_with('.') && names_rubric(line)
     };
-    text.lines().any(is_heading) || rubric::has_scored_lines(text)
+    text.lines().any(is_heading) || rubric::has_scored_lines(text) || rubric::is_scored_table(text)
 }
 
 /// Whether a text is nothing but a list of criteria with points.

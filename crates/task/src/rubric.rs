@@ -14,7 +14,8 @@ use serde_json::{Number, json};
 use self::{
     outline::{Item, Section, items},
     points::{
-        POINTS, Points, is_heading_for, is_penalty_label, is_total, mentions_points, points, words,
+        POINTS, Points, is_heading_for, is_penalty_label, is_total, mentions_penalty,
+        mentions_points, points, words,
     },
     table::Table,
 };
@@ -113,6 +114,31 @@ pub fn of_task(json: Option<&str>, text: Option<&str>) -> Rubric {
     written
 }
 
+/// The texts of a rubric's files as one, given their paths. A file may be named for penalties.
+#[doc(hidden)]
+#[must_use]
+pub fn joined(files: &[(&str, String)]) -> Option<String> {
+    let part = |(at, (path, text)): (usize, &(&str, String))| {
+        let name = crate::paths::file_name(path);
+        match is_penalty_label(name.rsplit_once('.').map_or(name, |(stem, _)| stem)) {
+            true => format!("# Penalties\n{text}\n"),
+            false if at > 0 => format!("# Criteria\n{text}\n"),
+            false => format!("{text}\n"),
+        }
+    };
+    (!files.is_empty()).then(|| files.iter().enumerate().map(part).collect())
+}
+
+/// Whether a text is a table with columns for criteria and points.
+pub(crate) fn is_scored_table(text: &str) -> bool {
+    let has =
+        |row: &str, terms: &[&str]| row.split(['|', '\t']).any(|cell| is_heading_for(cell, terms));
+    text.lines()
+        .take(5)
+        .any(|row| has(row, &["criterion", "criteria", "kriterium"]) && has(row, &POINTS))
+        && criteria(text).len() > 1
+}
+
 /// Reads a rubric's text.
 #[doc(hidden)]
 #[must_use]
@@ -156,6 +182,10 @@ pub fn read(text: &str) -> Rubric {
             section.has_criteria = true;
             add(points.as_penalty(is_penalty), text);
         }
+    }
+    // "Item 3 is a deduction."
+    if has_points && doubts.is_empty() && criteria.iter().all(|it| it.score.as_f64() >= Some(0.0)) {
+        doubts.extend(notes.iter().filter(|it| mentions_penalty(it)).cloned());
     }
     if !doubts.is_empty() {
         (criteria, notes) = (Vec::new(), doubts);

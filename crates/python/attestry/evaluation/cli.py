@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from .. import AttestryError, Client, ServiceError, UnusableInput
 from . import comparison, experts, statements
-from .dataset import Cleared, default_trust, still_cleared
+from .dataset import REFRESH, Cleared, default_trust, still_cleared
 from .folder import RunFolder, find_runs
 from .records import Budget
 from .report import write_report
@@ -216,6 +216,7 @@ def _score_run(folder: RunFolder, given: Namespace) -> Reply:
     excluded = {"recalled": cleared.recalled, "suspended": cleared.suspended}
     lines = [str(summary) for summary in (current, by_experts) if summary]
     lines += [f"Left out, {reason}: {task}" for reason, tasks in excluded.items() for task in tasks]
+    lines += [f"{REFRESH}."] if cleared.suspended else []
     if any(excluded.values()) and signed.win_rate:
         lines.append(f"Signed win rate, with those tasks: {signed.win_rate}")
     name = results.settings.run
@@ -250,7 +251,11 @@ def _check(given: Namespace) -> Reply:
         return "\n".join(lines), value
     value["current"] = current = summarize([row for row in rows if row.task_id not in proof.status.tasks])
     lines.append(f"Recalled or suspended, in the log's first {proof.status.size} entries: {len(proof.status.tasks)}")
-    for key in sorted({use.issuer for use in uses} & proof.status.ended_keys.keys()):
+    value["cleared_again"] = proof.cleared_again
+    lines += [
+        f"Suspended and cleared again since the run, possibly with other files: {it}" for it in proof.cleared_again
+    ]
+    for key in sorted({use.issuer.rpartition(":")[2] for use in uses} & proof.status.ended_keys.keys()):
         lines.append(f"The signing key {key} was revoked or replaced by entry {proof.status.ended_keys[key]}.")
     lines += [f"Now {disposition}: {task}" for task, disposition in proof.status.tasks.items()]
     lines += [f"Win rate without them: {current.win_rate or 'none'}"] if proof.status.tasks else []

@@ -83,7 +83,9 @@ def compare(proofs: list[Proof]) -> Ranking:
         raise UnusableInput(f"{settings[0].run} and {other.run} are runs of different releases, whose tasks may differ")
     shared, warnings = _shared_tasks(proofs)
     if len({it.judge for it in settings}) > 1:
-        warnings.append("The runs have different judges, which may cause the differences. Use `attestry-eval regrade`.")
+        warnings.append(
+            "The runs have different judges, which may cause the differences. Grade them with the same one."
+        )
     models, runs = Counter(it.model for it in settings), Counter(it.run for it in settings)
     entries, scores = [], {}
     for proof, own in zip(proofs, settings, strict=True):
@@ -117,6 +119,8 @@ def _shared_tasks(proofs: list[Proof]) -> tuple[set[str], list[str]]:
         warnings.append(f"Tasks left out, because they are recalled or suspended: {len(gone)}.")
     if partial := set.union(*each) - shared:
         warnings.append(f"Tasks left out, because not every run has them: {len(partial)}.")
+    if again := shared & {task for proof in proofs for task in proof.cleared_again}:
+        warnings.append(f"Tasks that were suspended and cleared again since, possibly with other files: {len(again)}.")
     if any(proof.status is None for proof in proofs):
         warnings.append("Later recalls were not checked.")
     return shared, warnings

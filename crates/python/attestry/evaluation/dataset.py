@@ -11,6 +11,8 @@ from .folder import RunFolder
 from .records import TaskInfo
 from .results import Result, read_results
 
+REFRESH = "Once a suspension has ended, run `attestry release export` again to check that your files are still cleared"
+
 
 def default_trust() -> Path:
     """The trust policy that enrolling wrote next to the key."""

@@ -5,6 +5,7 @@ temporary files included, must be nowhere else.
 """
 
 from pathlib import Path
+from urllib.parse import unquote
 
 from .. import UnusableInput
 from .names import is_litter
@@ -32,7 +33,9 @@ class TaskFolder:
     @staticmethod
     def human_files(info: TaskInfo) -> dict[str, Path]:
         folder = f"/{info.task_id}/deliverable/"
-        return _deliverable({it.as_posix().partition(folder)[2] or it.name: it for it in info.deliverable_files})
+        return _deliverable(
+            {unquote(it.as_posix().partition(folder)[2]) or it.name: it for it in info.deliverable_files}
+        )
 
 
 def _deliverable(files: dict[str, Path]) -> dict[str, Path]:

@@ -96,7 +96,8 @@ async def grade_attempt(files: TaskFolder, model: Model | None, budget: Budget) 
     attempt = await _load(files)
     if comparison is None or needs_comparison:
         comparison = await _compare(model, attempt, budget)
-        comparison.flags += leaks.find(attempt.info.prompt, attempt.reference, attempt.human, attempt.agent)
+        sides = (attempt.reference, attempt.human, attempt.agent)
+        comparison.flags += await to_thread.run_sync(leaks.find, files, attempt.info.prompt, *sides)
         comparison.write(files.comparison)
     if needs_grades:
         (await _grade(model, attempt, comparison.budget or budget)).write(files.grades)
@@ -118,7 +119,7 @@ async def _render(files: dict[str, Path], target: Path) -> Rendering:
 
 
 async def _compare(model: Model | None, attempt: Attempt, budget: Budget) -> Comparison:
-    if not attempt.agent.documents:
+    if not (attempt.agent.is_readable or attempt.agent.omitted or any(it.problem for it in attempt.agent.documents)):
         return Comparison(status="no-output", explanations=["The agent left no usable file in output/."])
     if model is None:
         return Comparison(status="not-judged")

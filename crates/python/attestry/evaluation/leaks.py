@@ -1,9 +1,12 @@
 """Finds the human's deliverable in what the agent was given, and in what it delivered."""
 
 import re
+from pathlib import Path
 
+from .folder import TaskFolder
 from .names import count_sources
 from .records import Document, Flag, Rendering
+from .render import FULL_TEXT
 
 WORDS_PER_SEQUENCE = 6
 MIN_SEQUENCES = 20
@@ -15,6 +18,15 @@ def _sequences(text: str) -> set[int]:
     return {hash(tuple(words[at : at + WORDS_PER_SEQUENCE])) for at in range(len(words) - WORDS_PER_SEQUENCE + 1)}
 
 
+def _among(wanted: set[int], rendered: Path) -> set[int]:
+    """Those of the sequences that are in a rendering's full text."""
+    found: set[int] = set()
+    with (rendered / FULL_TEXT).open(encoding="utf-8") as file:
+        while piece := file.read(1 << 20):
+            found |= wanted & _sequences(piece)
+    return found
+
+
 def _is_contained(own: set[int], other: set[int]) -> bool:
     return len(own) >= MIN_SEQUENCES and len(own & other) >= CONTAINED * len(own)
 
@@ -23,9 +35,9 @@ def _is_copy(document: Document, among: Rendering) -> bool:
     return bool(document.sha256) and any(it.sha256 == document.sha256 for it in among.documents)
 
 
-def find(prompt: str, reference: Rendering, human: Rendering, agent: Rendering) -> list[Flag]:
-    given = _sequences("\n".join([prompt, *(it.text for it in reference.documents)]))
-    delivered = _sequences("\n".join(it.text for it in agent.documents))
+def find(files: TaskFolder, prompt: str, reference: Rendering, human: Rendering, agent: Rendering) -> list[Flag]:
+    wanted = set().union(*(_sequences(it.text) for it in human.documents))
+    given, delivered = _sequences(prompt) | _among(wanted, files.reference), _among(wanted, files.agent)
     new = [it for it in human.documents if not _is_copy(it, reference)]
     if count_sources([it.name for it in human.documents]):
         # Work on a repository leaves most of it as it was.

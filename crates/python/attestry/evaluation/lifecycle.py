@@ -132,6 +132,10 @@ class Lifecycle:
                 raise UnusableInput(f"the run {self.name} was started with other settings ({what}). {RENAME}")
         results = Results.find(self.run.results)
         if results and selected <= results.task_ids - {row.task_id for row in results.rows if row.needs_retry}:
+            if any(row.needs_retry and row.task_id not in self.dataset.tasks for row in results.rows):
+                raise UnusableInput(
+                    f"the tasks that {self.name} could retry are recalled or suspended. {dataset.REFRESH}"
+                )
             raise UnusableInput(f"the run {self.name} has already finished. {RENAME}")
         Manifest(
             settings=settings,

@@ -1,6 +1,7 @@
 """Converts Office files with LibreOffice."""
 
 import shutil
+import tempfile
 from pathlib import Path
 
 from .. import UnusableInput
@@ -63,6 +64,14 @@ def convert(source: Path, scratch: Path, kind: str, recalculate: bool = False) -
     settings = SETTINGS.replace("</oor:items>", f"{RECALCULATE}</oor:items>") if recalculate else SETTINGS
     (profile / "user" / "registrymodifications.xcu").write_text(settings)
     options = [f"-env:UserInstallation={profile.as_uri()}", "--headless", f"--infilter={FILTERS[source.suffix]}"]
-    done = run_bounded([find_soffice(), *options, "--convert-to", kind, "--outdir", str(out), str(source)], scratch)
+    # A formula or a page header can print the file's path, which would say whose it is.
+    with tempfile.TemporaryDirectory() as neutral:
+        copy = Path(neutral, source.name)
+        try:
+            # A link leaves no content behind after a crash.
+            copy.symlink_to(source.absolute())
+        except OSError:
+            shutil.copyfile(source, copy)
+        done = run_bounded([find_soffice(), *options, "--convert-to", kind, "--outdir", str(out), str(copy)], scratch)
     converted = out / f"{source.stem}.{kind}"
     return converted if done and converted.exists() else None

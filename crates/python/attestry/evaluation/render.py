@@ -13,7 +13,7 @@ from . import names, office, unpack
 from .budget import fit
 from .processes import run_script
 from .records import Budget, Document, Rendering, Section
-from .text import BASE64, shorten
+from .text import BASE64
 from .text import decode as decode
 
 # For each deliverable, and for the reference files.
@@ -23,6 +23,9 @@ MAX_CONVERSIONS = 20
 MAX_ARCHIVES = 10
 MAX_TEXT_BYTES = 32 << 20
 INDEX = "rendering.json"
+# The text before it is shortened, in which leaks are looked for.
+FULL_TEXT = "text.txt"
+MAX_SECTION_CHARACTERS = 2_000_000
 VERSION = 2
 IMAGES = {".png", ".jpg", ".jpeg", ".gif", ".webp", ".bmp", ".tif", ".tiff"}
 PAGED = {".pdf", ".ipynb", *IMAGES, *office.FILTERS}
@@ -46,6 +49,7 @@ def render(files: dict[str, Path], target: Path) -> Rendering:
     if saved and saved.version == VERSION and not saved.failed:
         return saved
     target.mkdir(parents=True, exist_ok=True)
+    (target / FULL_TEXT).write_text("")
     rendering, conversions = Rendering(documents=[], version=VERSION), 0
     with tempfile.TemporaryDirectory(dir=target.absolute()) as scratch:
         for number, (name, path) in enumerate(unpacked(files, Path(scratch), rendering), 1):
@@ -62,7 +66,9 @@ def render(files: dict[str, Path], target: Path) -> Rendering:
             else:
                 # A page header can print the file's name.
                 _convert(document, shutil.copyfile(path, Path(scratch, f"file-{number}{suffix}")), target)
-            rendering.documents.append(document)
+            with (target / FULL_TEXT).open("a", encoding="utf-8") as full:
+                full.write(f"{document.text[: max(0, MAX_TEXT_BYTES - full.tell())]}\n")
+            rendering.documents += fit(Rendering(documents=[document]), Budget()).documents
     fitted = fit(rendering, Budget(characters=MAX_CHARACTERS, pages=MAX_PAGES))
     for page in set(rendering.pages) - set(fitted.pages):
         (target / page).unlink()
@@ -110,7 +116,7 @@ def _read_text(document: Document, path: Path, suffix: str) -> None:
     with path.open("rb") as file:
         text = BASE64.sub("…", decode(file.read(MAX_TEXT_BYTES)))
     if "\0" not in text:
-        _append(document, "", shorten(text, MAX_CHARACTERS), len(text) + max(0, path.stat().st_size - MAX_TEXT_BYTES))
+        _append(document, "", text, len(text) + max(0, path.stat().st_size - MAX_TEXT_BYTES))
     elif suffix in PLAIN:
         document.notes, document.problem = [DAMAGED], "damaged"
     else:
@@ -139,7 +145,7 @@ def _parts(source: Path, target: Path) -> list[dict[str, Any]]:
     scratch, result = source.parent, source.with_name("extracted.json")
 
     def extract(file: Path | None, *calculated: Path) -> dict[str, Any]:
-        limits = (target / source.stem, MAX_PAGES, MAX_CHARACTERS)
+        limits = (target / source.stem, MAX_PAGES, MAX_SECTION_CHARACTERS)
         if not (file and run_script("extract.py", scratch, file, result, *limits, *calculated)):
             raise ConversionError
         return dict(json.loads(result.read_bytes()))

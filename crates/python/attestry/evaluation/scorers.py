@@ -1,8 +1,9 @@
 """The Inspect scorers and metrics. They report what `grading` saved in the run folder."""
 
 import math
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 from weakref import WeakKeyDictionary
 
 from click import get_current_context
@@ -61,7 +62,13 @@ def mean(side: str) -> Metric:
     return compute
 
 
-@scorer(metrics=[win_rate()])
+METRICS: dict[str, Any] = {
+    "pairwise": [win_rate()],
+    "rubric": {"agent": [mean("agent"), stderr()], "human": [mean("human"), stderr()]},
+}
+
+
+@scorer(metrics=METRICS["pairwise"])
 def pairwise(folder: str) -> Scorer:
     """Blind comparison with the human deliverable in both orders: 1 for a win, 0.5 for a tie, 0 for a loss."""
 
@@ -80,7 +87,7 @@ def pairwise(folder: str) -> Scorer:
     return score
 
 
-@scorer(metrics={"agent": [mean("agent"), stderr()], "human": [mean("human"), stderr()]})
+@scorer(metrics=METRICS["rubric"])
 def rubric(folder: str) -> Scorer:
     """The share of the rubric's points that the agent and the human earn, each graded alone."""
 
@@ -139,3 +146,22 @@ async def _grade_again(folder: str, task_id: str, epoch: int) -> RunFolder | Non
         print(regrading.session.outcome(await regrading.finish()))
     is_cleared = task_id in regrading.session.data.tasks and task_id not in regrading.session.watch.stopped
     return regrading.run if is_cleared else None
+
+
+def _register_unqualified(name: str, create: Callable[[str], Scorer]) -> None:
+    """Inspect logs a scorer's name without its package, and `inspect score` then looks for exactly that name."""
+
+    def alias(folder: str = "", **others: Any) -> Scorer:
+        if others or not folder:
+            # This makes Inspect look for another scorer of that name in the log's task file.
+            raise ValueError(f"this {name} scorer needs a run folder")
+        return create(folder)
+
+    # A function of no module gets no prefix.
+    alias.__module__ = ""
+    scorer(metrics=METRICS[name], name=name)(alias)
+
+
+if (_command := get_current_context(silent=True)) and _command.command.name == "score":
+    _register_unqualified("pairwise", pairwise)
+    _register_unqualified("rubric", rubric)

@@ -131,6 +131,7 @@ class Proof:
     uses: list[SignedUse]
     release_size: int | None
     status: Unavailable | None
+    cleared_again: list[str]
 
 
 def open_proof(folder: Path, trust: Path, state: Path | None) -> Proof:
@@ -138,15 +139,17 @@ def open_proof(folder: Path, trust: Path, state: Path | None) -> Proof:
         # This names the cause.
         read_results(RunFolder(folder))
     results, uses = check(folder, trust)
-    release, status = _release_of(folder, results, uses), None
+    release, status, again = _release_of(folder, results, uses), None, []
     if release and (release["program"], release["version"]) != (results.settings.program, results.settings.version):
         raise _failure("release-differs", "the results give another name for the release than its statement")
     if state:
         # Without the release's statement, assume that every recall reaches it.
-        status = unavailable(state, trust, release["judged_at"] if release else 0, results.task_ids)
-        if status.size < min(use.index for use in uses):
+        asked = (state, trust, release["judged_at"] if release else 0, results.task_ids)
+        status = unavailable(*asked)
+        again = sorted(unavailable(*asked, since=uses[0].index).tasks.keys() - status.tasks.keys())
+        if status.size <= min(use.index for use in uses):
             raise UnusableInput(f"{state} is older than these results. Update it with: attestry sync --state {state}")
-    return Proof(results, uses, release["count"] if release else None, status)
+    return Proof(results, uses, release["count"] if release else None, status, again)
 
 
 def _failure(code: str, reason: str) -> NotVerified:

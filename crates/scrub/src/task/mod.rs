@@ -237,11 +237,16 @@ impl Builder<'_> {
         let (json, sources): (Vec<usize>, Vec<usize>) =
             all.iter().partition(|at| extension(&self.files[**at].path) == "json");
         let texts = self.extract_all(Part::Rubric, &sources);
-        // A heading keeps one file's section of penalties from going on in the next.
-        let text = (!texts.is_empty()).then(|| texts.join("\nContinued:\n"));
+        let paths = sources
+            .iter()
+            .map(|at| &self.files[*at].path)
+            .filter(|it| !self.task.unread.contains(it));
+        let text = rubric::joined(&Vec::from_iter(paths.map(String::as_str).zip(texts)));
         let given = json.first().and_then(|_| self.request().rubric_json);
         let read = rubric::of_task(given.as_deref(), text.as_deref());
-        if json.is_empty() && read.has_points && !read.criteria.is_empty() {
+        if json.is_empty()
+            && read.criteria.iter().any(|it| read.has_points || it.score.as_f64() < Some(0.0))
+        {
             self.add(Part::Rubric, sources[0], "json", &rubric::to_json(&read.criteria));
         }
         self.task.unread_lines = read.unread;

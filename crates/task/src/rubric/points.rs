@@ -48,7 +48,10 @@ const PENALTIES: [&str; 26] = [
     "minuspunkte",
 ];
 /// The other words of a heading such as "Deduct points for each of the following".
-const FILLERS: [&str; 19] = [
+const FILLERS: [&str; 22] = [
+    "present",
+    "met",
+    "rubric",
     "for",
     "if",
     "each",
@@ -136,7 +139,7 @@ pub(super) fn hints_at_penalty(text: &str) -> bool {
             .any(|it| text.contains(it))
 }
 
-fn mentions_penalty(text: &str) -> bool {
+pub(super) fn mentions_penalty(text: &str) -> bool {
     words(text).any(|word| PENALTIES.contains(&word.as_str()))
 }
 

@@ -3,7 +3,8 @@
 use super::{
     Line,
     points::{
-        POINTS, Points, is_heading_for, is_penalty_label, is_total, mentions_points, points, split,
+        POINTS, Points, is_heading_for, is_penalty_label, is_total, mentions_penalty,
+        mentions_points, points, split,
     },
 };
 
@@ -26,6 +27,8 @@ pub(super) struct Table {
     /// The column, name and points of each level of an analytic rubric, from the lowest.
     levels: Vec<(usize, String, f64)>,
     is_unreadable: bool,
+    /// The column of a category of penalties. Its cell may be merged with those below.
+    category: Option<usize>,
 }
 
 impl Table {
@@ -59,13 +62,27 @@ impl Table {
                 .map(|it| it.as_penalty(true)),
             (None, None) => filled.last().filter(|_| !has_header).and_then(|it| points(it)),
         };
+        let first_text = cells.iter().position(|it| !it.is_empty() && points(it).is_none());
+        self.category = first_text
+            .filter(|at| is_penalty_label(cells[*at]))
+            .or(self.category.filter(|at| cell(Some(*at)).is_none()));
+        let is_penalty = self.category.is_some() || filled.iter().any(|it| is_penalty_label(it));
+        let is_remark = |at: usize| {
+            if self.described.is_empty() {
+                Some(at) != first_text
+            } else {
+                !self.described.contains(&at)
+            }
+        };
+        let may_be_penalty =
+            cells.iter().enumerate().any(|(at, it)| is_remark(at) && mentions_penalty(it));
         match (score, &filled[..]) {
+            (Some(score), _) if may_be_penalty && !is_penalty && !score.has_sign => {
+                Line::Unreadable
+            }
             // A number by itself is a sum.
             (Some(_), _) if text.is_empty() => Line::Layout,
-            (Some(score), _) => Line::Scored(vec![(
-                score.as_penalty(filled.iter().any(|it| is_penalty_label(it))),
-                text,
-            )]),
+            (Some(score), _) => Line::Scored(vec![(score.as_penalty(is_penalty), text)]),
             (None, [only]) if !has_header => Line::of_text(only, false),
             (None, [only]) if !mentions_points(only) => {
                 Line::Text { text: (*only).to_owned(), is_item: false }

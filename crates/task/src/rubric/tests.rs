@@ -124,6 +124,26 @@ fn each_line_is_scored_or_named() {
         ("Check:\n1. Short\n2. Right\nFaults:\n- Names a patient", "1 1 -1", ""),
         ("Is it short?", "1", ""),
         (
+            "Category | Criterion | Points\nContent | Cost | 3\nPenalties | Invents data | 4\n | Names a patient | 5\nStyle | Short | 1\n | Clear | 2",
+            "3 -4 -5 1 2",
+            "",
+        ),
+        (
+            "Criterion | Points | Notes\nInvents data | 4 | Subtract if present\nShort | 1 |",
+            "-4 1",
+            "",
+        ),
+        (
+            "Criterion | Points | Notes\nLate | 4 | This one is a deduction",
+            "",
+            "Late | 4 | This one is a deduction",
+        ),
+        (
+            "1. Invents data (4 points)\nNote: item 1 is a deduction.",
+            "",
+            "Note: item 1 is a deduction.",
+        ),
+        (
             "- Short\n# Automatic fail\n- Invents data\n# Notes for graders\n- Read it twice",
             "1 -1",
             "Read it twice",
@@ -163,4 +183,14 @@ fn the_text_corrects_a_derived_list_that_lost_a_sign() {
         "-5"
     );
     assert_eq!(scores(&of_task(Some(r#"[{"points":"3","criterion":"Is short"}]"#), text)), "3");
+}
+
+#[test]
+fn a_file_may_be_named_for_penalties_and_a_table_is_recognized() {
+    let files = [
+        ("rubric/penalties.txt", "- Late (4 points)".into()),
+        ("rubric/rubric.txt", "- Short (1 point)".into()),
+    ];
+    assert_eq!(scores(&read(&joined(&files).unwrap())), "-4 1");
+    assert!(crate::guess::contains_rubric("Criterion | Points\nCost | 3\nShort | 1"));
 }
