@@ -1,6 +1,7 @@
 """Runs in the chain of custody, other judges and comparisons, against a real service."""
 
 import json
+import shutil
 import subprocess
 import sys
 import tarfile
@@ -171,6 +172,9 @@ def test_a_recall_stops_a_run_and_every_copy_is_named(lab, cli, monkeypatch):
     for words in ("judged its own work", "Sandbox: local", "1 of the release's 3", f"Now recalled: {lab.ids[third]}"):
         assert words in text
 
+    shutil.copytree("release", "other")
+    with pytest.warns(UserWarning), pytest.raises(attestry.Refused, match='/release"'):
+        lab.client.purge("other", **NOTHING_LEFT)
     with pytest.warns(UserWarning) as warned, pytest.raises(attestry.Refused, match="elsewhere/live"):
         lab.client.purge("release", **NOTHING_LEFT)
     assert all(it in str([str(it.message) for it in warned]) for it in ('["live"]', "Dana Reyes", "Not Yet Logged"))

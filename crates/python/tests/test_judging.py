@@ -1,6 +1,7 @@
 """What the judge receives, and what failures do to the score, without a service."""
 
 import asyncio
+import base64
 import json
 import random
 import shutil
@@ -10,6 +11,7 @@ import venv
 import zipfile
 from pathlib import Path
 
+import docx
 import openpyxl
 import pptx
 import pytest
@@ -19,7 +21,10 @@ from attestry.evaluation.folder import RunFolder
 from attestry.evaluation.records import Budget, Comparison, Output, Settings, TaskInfo
 from attestry.evaluation.results import gather
 from attestry.evaluation.summary import summarize
+from docx.oxml import parse_xml
+from docx.oxml.ns import nsdecls
 from inspect_ai.model import ModelOutput
+from PIL import Image
 from scipy.stats import ttest_rel
 
 FILES = Path(__file__).with_name("files")
@@ -252,3 +257,18 @@ def test_a_recalculated_path_does_not_say_whose_file_it_is(tmp_path):
     book.save(tmp_path / "a.xlsx")
     (document,) = render.render({"a.xlsx": tmp_path / "a.xlsx"}, tmp_path / "agent").documents
     assert "file-1.xlsx" in document.text and "agent" not in document.text
+
+
+def test_tracked_changes_hidden_text_and_embedded_pictures_are_shown(tmp_path):
+    word = docx.Document()
+    paragraph = word.add_paragraph("Cost ")
+    for tag, text in [("del", "<w:delText>100</w:delText>"), ("ins", "<w:t>250</w:t>")]:
+        paragraph._p.append(parse_xml(f'<w:{tag} {nsdecls("w")} w:id="1" w:author="A"><w:r>{text}</w:r></w:{tag}>'))
+    paragraph.add_run("Ask first").font.hidden = True
+    word.save(tmp_path / "a.docx")
+    Image.new("RGB", (9, 9)).save(tmp_path / "chart.png")
+    encoded = base64.b64encode((tmp_path / "chart.png").read_bytes()).decode()
+    (tmp_path / "a.html").write_text(f'<img src="data:image/png;base64,{encoded}">')
+    document, page = render.render(render.neutral_names(sorted(tmp_path.glob("a.*"))), tmp_path / "out").documents
+    assert "Cost [deleted: 100][inserted: 250]" in document.text and "Hidden text:\nAsk first" in document.text
+    assert (page.text, len(page.pages)) == ('<img src="(picture 1)">\n', 1)

@@ -191,7 +191,7 @@ impl fmt::Display for Warning {
             Self::DeliverableExposed(path) => write!(f, "{path} is or contains a file of the deliverable, and an agent will get it; remove it from the request unless you were given it"),
             Self::RunsNotPurged(runs) => write!(f, "you recorded runs that used the recalled work, and that this command did not purge: {runs:?}; pass their folders with --runs"),
             Self::SentToGraders(names) => write!(f, "you named graders as recipients of the recalled work: {names:?}; have them delete their copies, or declare those as remaining"),
-            Self::CopiesInRuns(paths) => write!(f, "recalled work is still in {paths:?}; pass the folders with --runs"),
+            Self::CopiesInRuns(paths) => write!(f, "recalled work is still in {paths:?}; pass run folders with --runs, and purge other releases by themselves"),
             Self::InspectCaches(paths) => write!(f, "Inspect's own folders may still have text of the recalled work: {paths:?}; delete them unless a legal hold applies"),
             Self::NoPrompt => f.write_str("the task has no prompt; put the instructions into a text file, and name it with --prompt"),
             Self::LinksRemoved(count) => write!(

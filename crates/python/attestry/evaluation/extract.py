@@ -17,8 +17,8 @@ from typing import Any
 
 from PIL import Image, ImageOps, ImageSequence
 
-from attestry.evaluation import remarks, workbook
-from attestry.evaluation.text import Excerpt
+from attestry.evaluation import remarks, revisions, workbook
+from attestry.evaluation.text import EMBEDDED_IMAGE, WITH_IMAGES, Excerpt, decode
 
 IMAGE_FORMATS = ("PNG", "JPEG", "GIF", "WEBP", "BMP", "TIFF")
 PAGE_PIXELS = 1400
@@ -62,6 +62,8 @@ class Extraction:
             self._pdf(source)
         elif source.suffix == ".ipynb":
             self._notebook(source)
+        elif source.suffix in WITH_IMAGES:
+            self._section("").add(EMBEDDED_IMAGE.sub(self._embedded, decode(source.read_bytes())))
         else:
             self._picture(source.read_bytes())
 
@@ -75,6 +77,13 @@ class Extraction:
             self.total_pages += 1
             if len(self.pages) < self.max_pages:
                 self.pages.append(save_page(ImageOps.exif_transpose(frame), f"{self.prefix}-{self.total_pages}"))
+
+    def _embedded(self, match: re.Match[str]) -> str:
+        try:
+            self._picture(base64.b64decode(match[1]))
+        except (OSError, ValueError):
+            return "(a damaged picture)"
+        return f"(picture {self.total_pages})"
 
     def _pdf(self, source: Path) -> None:
         import pypdfium2  # type: ignore[import-untyped]
@@ -159,5 +168,7 @@ def extract(source: Path, prefix: str, max_pages: int, max_characters: int) -> t
 if __name__ == "__main__":
     extraction = Extraction(sys.argv[3], int(sys.argv[4]), int(sys.argv[5]))
     extraction.read(Path(sys.argv[1]), *map(Path, sys.argv[6:]))
+    if (word := Path(sys.argv[1])).suffix == ".docx":
+        revisions.label(word, Path(sys.argv[2]).with_name("labeled") / word.name)
     sections = [(it.title, str(it), it.total) for it in extraction.sections if it.total]
     Path(sys.argv[2]).write_text(json.dumps({**vars(extraction), "sections": sections}))

@@ -21,11 +21,16 @@ def _text(element: Element) -> str:
     return " ".join("".join(filter(None, pieces)).split())
 
 
+def _relationships(package: ZipFile, part: str) -> list[Element]:
+    folder, name = posixpath.split(part)
+    listing = posixpath.join(folder, "_rels", f"{name}.rels")
+    return list(fromstring(package.read(listing))) if listing in package.NameToInfo else []
+
+
 def _related(package: ZipFile, part: str) -> dict[str, tuple[str, str]]:
     """The type and the target of each of a part's relationships, by ID."""
-    folder, name = posixpath.split(part)
-    listing, found = posixpath.join(folder, "_rels", f"{name}.rels"), {}
-    for it in fromstring(package.read(listing)) if listing in package.NameToInfo else ():
+    folder, found = posixpath.dirname(part), {}
+    for it in _relationships(package, part):
         target = posixpath.normpath(posixpath.join(folder, it.get("Target", ""))).lstrip("/")
         if target in package.NameToInfo:
             found[it.get("Id", "")] = (it.get("Type", "").rpartition("/")[2], target)
@@ -47,10 +52,18 @@ def _places(package: ZipFile) -> Iterator[tuple[str, str]]:
 def read(source: Path, limit: int) -> list[Excerpt]:
     notes, comments = Excerpt("Speaker notes", limit), Excerpt("Comments", limit)
     hidden, boxes = Excerpt("Hidden slides", limit), Excerpt("Text boxes", limit)
+    unprinted, links = Excerpt("Hidden text", limit), Excerpt("Targets of links", limit)
     with ZipFile(source) as package:
         for label, part in _places(package):
             if source.suffix == ".pptx" and (slide := fromstring(package.read(part))).get("show") in ("0", "false"):
                 hidden.add(f"{label}: {_text(slide)}")
+            for run in fromstring(package.read(part)).iterfind(".//{*}r") if source.suffix == ".docx" else ():
+                if any({"0", "false"}.isdisjoint(it.attrib.values()) for it in run.iterfind("{*}rPr/{*}vanish")):
+                    unprinted.add(_text(run))
+            for link in _relationships(package, part):
+                # The path of a linked file could say whose work this is.
+                if link.get("Type", "").endswith("/hyperlink") and link.get("Target", "").startswith("http"):
+                    links.add(f"{label} {link.get('Target')}".strip())
             for kind, target in _related(package, part).values():
                 if kind == "notesSlide":
                     shapes = fromstring(package.read(target)).iterfind(".//{*}sp")
@@ -61,7 +74,7 @@ def read(source: Path, limit: int) -> list[Excerpt]:
                 elif kind in ("comments", "threadedComment"):
                     for line in _comments(fromstring(package.read(target)), label):
                         comments.add(line)
-    return [boxes, hidden, notes, comments]
+    return [boxes, hidden, unprinted, notes, comments, links]
 
 
 def _is_note(shape: Element) -> bool:

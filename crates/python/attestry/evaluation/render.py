@@ -13,7 +13,7 @@ from . import names, office, unpack
 from .budget import fit
 from .processes import run_script
 from .records import Budget, Document, Rendering, Section
-from .text import BASE64
+from .text import BASE64, EMBEDDED_IMAGE, NOT_SHOWN, WITH_IMAGES
 from .text import decode as decode
 
 # For each deliverable, and for the reference files.
@@ -58,7 +58,7 @@ def render(files: dict[str, Path], target: Path) -> Rendering:
             suffix = names.suffix_of(name) or names.suffix_of(path)
             if _is_damaged(path, suffix):
                 document.notes, document.problem = [DAMAGED], "damaged"
-            elif suffix not in PAGED:
+            elif suffix not in PAGED and not _has_images(path, suffix):
                 _read_text(document, path, suffix)
             # Images are quick, and must not use up the conversions of documents.
             elif suffix not in IMAGES and (conversions := conversions + 1) > MAX_CONVERSIONS:
@@ -112,9 +112,14 @@ def _is_damaged(path: Path, suffix: str) -> bool:
     return suffix == ".pdf" and b"%PDF-" not in head
 
 
+def _has_images(path: Path, suffix: str) -> bool:
+    with path.open("rb") as file:
+        return suffix in WITH_IMAGES and bool(EMBEDDED_IMAGE.search(decode(file.read(MAX_TEXT_BYTES))))
+
+
 def _read_text(document: Document, path: Path, suffix: str) -> None:
     with path.open("rb") as file:
-        text = BASE64.sub("…", decode(file.read(MAX_TEXT_BYTES)))
+        text = BASE64.sub(NOT_SHOWN, decode(file.read(MAX_TEXT_BYTES)))
     if "\0" not in text:
         _append(document, "", text, len(text) + max(0, path.stat().st_size - MAX_TEXT_BYTES))
     elif suffix in PLAIN:
@@ -160,7 +165,8 @@ def _parts(source: Path, target: Path) -> list[dict[str, Any]]:
         if not (calculated := office.convert(source, scratch, "xlsx", recalculate)):
             raise ConversionError
         unprinted = extract(package, calculated)
-    printed = extract(office.convert(source, scratch, "pdf", recalculate))
+    labeled = scratch / "labeled" / f"{source.stem}.docx"
+    printed = extract(office.convert(labeled if labeled.exists() else source, scratch, "pdf", recalculate))
     if package and package.suffix in (".xlsx", ".xlsm"):
         # The printed text would repeat the cells.
         printed["sections"] = []

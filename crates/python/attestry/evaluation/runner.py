@@ -45,7 +45,7 @@ def evaluate(
     for log in logs:
         if log.status != "success":
             reason = log.error.message if log.error else "not all tasks completed. Repeat it to resume"
-            reason = re.sub(r"^UnusableInput\((.)(.*)\1\)$", r"\2", reason)
+            reason = re.sub(r"^(?:UnusableInput|Refused|AttestryError)\((.)(.*)\1\)$", r"\2", reason)
             kind = AlreadyFinished if "has already finished" in reason else AttestryError
             raise kind(f"the run {folder_of(log).path.name} failed: {reason}. See {log.location}")
         if require_graded:

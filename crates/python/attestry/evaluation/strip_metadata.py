@@ -10,7 +10,7 @@ from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 SUFFIXES = (".docx", ".xlsx", ".xlsm", ".pptx", ".pdf")
 SCHEMAS = "http://schemas.openxmlformats.org"
-AUTHOR = re.compile(rb'( w\d*:(?:author|initials|userId)=")[^"]*')
+AUTHOR = re.compile(rb'( w\d*:(?:author|initials|userId)=")[^"]*|(<author>)[^<]*')
 EMPTY_PARTS = {
     "docProps/core.xml": f'<cp:coreProperties xmlns:cp="{SCHEMAS}/package/2006/metadata/core-properties"/>',
     "docProps/app.xml": f'<Properties xmlns="{SCHEMAS}/officeDocument/2006/extended-properties"/>',
@@ -28,7 +28,7 @@ def strip(source: Path, target: Path) -> None:
         return
     with ZipFile(source) as original, ZipFile(target, "w") as copy:
         for name in original.namelist():
-            content = AUTHOR.sub(rb"\1", original.read(name)) if name.endswith(".xml") else original.read(name)
+            content = AUTHOR.sub(rb"\1\2", original.read(name)) if name.endswith(".xml") else original.read(name)
             copy.writestr(ZipInfo(name), EMPTY_PARTS.get(name) or content, ZIP_DEFLATED)
 
 

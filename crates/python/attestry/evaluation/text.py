@@ -4,7 +4,10 @@ import codecs
 import re
 from collections import deque
 
+NOT_SHOWN = "(embedded data, not shown)"
 GAP = "\n[…]\n"
+WITH_IMAGES = {".html", ".htm", ".md", ".markdown", ".svg"}
+EMBEDDED_IMAGE = re.compile(r"data:image/(?:png|jpe?g|gif|webp);base64,([A-Za-z0-9+/=\s]+)")
 BASE64 = re.compile(r"(?<=;base64,)[A-Za-z0-9+/=\r\n]{200,}")
 
 
@@ -45,7 +48,7 @@ class Excerpt:
         self._tail_length = 0
 
     def add(self, line: str) -> None:
-        line = BASE64.sub("…", line) + "\n"
+        line = BASE64.sub(NOT_SHOWN, line) + "\n"
         if self.title and not self.total:
             line = f"{self.title}:\n{line}"
         if self.total < self.limit:

@@ -74,7 +74,7 @@ impl Leftovers {
         }
         Err(Failure::refused(format!(
             "the release is purged, but nothing was signed, because recalled work is still in {copies:?}; \
-         pass the folders with --runs, or declare them with --copies 'WHAT: WHY'"
+         pass run folders with --runs and purge other releases, or declare the copies with --copies 'WHAT: WHY'"
         )))
     }
 

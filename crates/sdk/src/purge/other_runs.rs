@@ -75,6 +75,12 @@ fn inspect_caches() -> Vec<PathBuf> {
     BTreeSet::from_iter(folders).into_iter().filter(has_files).collect()
 }
 
+fn release_folder(run: &Path) -> Option<PathBuf> {
+    let manifest: serde_json::Value =
+        serde_json::from_slice(&fs::read(run.join(RUN)).ok()?).ok()?;
+    manifest["release_path"].as_str().map(PathBuf::from)
+}
+
 /// The experts for whom a run exported recalled work while it was offline.
 fn unlogged_experts(run: &Path, recalls: &Recalls) -> Vec<String> {
     let listed: serde_json::Value = fs::read(run.join("unsigned.json"))
@@ -125,6 +131,15 @@ pub(super) async fn find(
     let graders = BTreeSet::from_iter(graders.iter().map(|it| it.model.clone()).chain(unlogged));
     let caches = if uses.is_empty() { Vec::new() } else { inspect_caches() };
     let mut copies: Vec<PathBuf> = Vec::new();
+    // A task that was withdrawn or erased is also recalled from the other releases that these runs used.
+    for release in
+        BTreeSet::from_iter(folders.iter().chain(&places).filter_map(|it| release_folder(it)))
+    {
+        let has_task = recalls.from_all.0.iter().any(|id| {
+            release.join(attestry_verify::release::SUBMISSIONS).join(id.to_string()).exists()
+        });
+        copies.extend(has_task.then_some(release));
+    }
     for place in places {
         let has_any = |it: &PathBuf| {
             runs::purge(std::slice::from_ref(it), &recalls, &Progress::default())

@@ -225,6 +225,7 @@ mod tests {
             crate::purge::runs::purge(
                 &[folder.path().into()],
                 &Recalls {
+                    is_dry_run: false,
                     release: Uuid::nil(),
                     from_release: Recalled([id].into()),
                     from_all: Recalled(from_all.iter().copied().collect()),

@@ -115,7 +115,15 @@ pub(super) fn is_total(text: &str) -> bool {
 
 /// Whether a heading or a sentence may be about what a deliverable must not do.
 pub(super) fn hints_at_penalty(text: &str) -> bool {
-    const STEMS: [&str; 14] = [
+    const STEMS: [&str; 22] = [
+        "weakness",
+        "flaw",
+        "defect",
+        "problem",
+        "wrong",
+        "bad",
+        "away",
+        "dock",
         "fail",
         "error",
         "mistake",
@@ -147,6 +155,8 @@ pub(super) fn mentions_penalty(text: &str) -> bool {
 pub(super) fn is_penalty_label(text: &str) -> bool {
     let label = text.trim_start_matches('(').split('(').next().unwrap_or(text).to_lowercase();
     let label = &[
+        "take points away",
+        "take points off",
         "take off",
         "take away",
         "points off",

@@ -29,6 +29,8 @@ pub(super) struct Table {
     is_unreadable: bool,
     /// The column of a category of penalties. Its cell may be merged with those below.
     category: Option<usize>,
+    /// A column that says in which direction the points count.
+    polarity: Option<usize>,
 }
 
 impl Table {
@@ -74,8 +76,14 @@ impl Table {
                 !self.described.contains(&at)
             }
         };
-        let may_be_penalty =
-            cells.iter().enumerate().any(|(at, it)| is_remark(at) && mentions_penalty(it));
+        let is_reversed = cell(self.polarity).is_some_and(|it| {
+            !["+", "1", "+1", "yes", "y", "true", "positive", "ja"]
+                .contains(&it.to_lowercase().as_str())
+                && it.split_whitespace().count() == 1
+                && (points(it).is_none() || it == "-1")
+        });
+        let may_be_penalty = is_reversed
+            || cells.iter().enumerate().any(|(at, it)| is_remark(at) && mentions_penalty(it));
         match (score, &filled[..]) {
             (Some(score), _) if may_be_penalty && !is_penalty && !score.has_sign => {
                 Line::Unreadable
@@ -134,7 +142,15 @@ impl Table {
             } else {
                 (column, penalty)
             };
-            *self = Self { points, penalty, described, ..Self::default() };
+            *self = Self {
+                points,
+                penalty,
+                described,
+                polarity: headed(&["polarity", "sign", "direction", "expected", "desired"])
+                    .first()
+                    .copied(),
+                ..Self::default()
+            };
         } else {
             return false;
         }

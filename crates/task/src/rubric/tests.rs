@@ -123,6 +123,10 @@ fn each_line_is_scored_or_named() {
         ),
         ("Check:\n1. Short\n2. Right\nFaults:\n- Names a patient", "1 1 -1", ""),
         ("Is it short?", "1", ""),
+        ("Take points away for:\n- Invents data (4 points)", "-4", ""),
+        ("Weaknesses\n- Invents data (4 points)", "", "Weaknesses"),
+        ("Criterion | Points | Polarity\nShort | 1 | +\nLate | 4 | -", "", "Late | 4 | -"),
+        ("Criterion | Points | Expected answer\nLate? | 4 | No", "", "Late? | 4 | No"),
         (
             "Category | Criterion | Points\nContent | Cost | 3\nPenalties | Invents data | 4\n | Names a patient | 5\nStyle | Short | 1\n | Clear | 2",
             "3 -4 -5 1 2",
