@@ -22,7 +22,8 @@ const NOTICES: [&str; 2] = ["e-sign", "dtsa-notice"];
 
 fn clause_text(set: &str) -> String {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("policies/clauses/en");
-    fs::read_to_string(folder.join(format!("{set}-2.0.md"))).unwrap()
+    let version = if set == "own-work" { "3.0" } else { "2.0" };
+    fs::read_to_string(folder.join(format!("{set}-{version}.md"))).unwrap()
 }
 
 fn displayed(set: &str) -> String {

@@ -204,6 +204,14 @@ impl World {
             note: None,
             session: attestry_http::purpose::session_method(None),
         };
+        if self.facts.is_locked(it) {
+            let asked = self
+                .server
+                .get(format!("/api/v1/submissions/{}/task-problems?purpose=review", it.work.id));
+            let answer =
+                asked.by(&self.offices[self.facts.seat_of(it).program].reviewer).send().await;
+            same("a reviewer gets its task's problems", &answer.status.is_success(), &false)?;
+        }
         for file in it.files() {
             if !it.stored().contains(&file) || self.facts.is_locked(it) {
                 let view =
