@@ -188,7 +188,7 @@ def test_a_recall_stops_a_run_and_every_copy_is_named(lab, cli, monkeypatch):
     assert not any(holding(Path(folder), name) for folder in ("elsewhere", "inspect-logs") for name in lab.ids)
 
     key = lab.client.uses("live")[0]["key"]
-    command("key", "revoke", "--reason", "compromised", "--yes", "--key", "admin.pem", "--", key)
+    command("key", "revoke", "--reason", "compromised", "--key", "admin.pem", "--", key)
     officer = attestry.Client(key="legal.pem")
     wait_until(lambda: officer.sync("log.state") and "was revoked or replaced" in cli(*check))
 

@@ -214,7 +214,10 @@ def test_the_judges_markdown_has_no_html_links_or_images():
 def test_the_sandboxs_packages_install_and_write_office_files(tmp_path):
     definition = Path(render.__file__).with_name("sandbox")
     packages = (definition / "packages.txt").read_text().split()
-    subprocess.run(["apt-get", "install", "--simulate", "--no-install-recommends", *packages], check=True)
+    (tmp_path / "lists/partial").mkdir(parents=True)
+    apt = ["apt-get", "-o", f"Dir::State::lists={tmp_path / 'lists'}", "-o", "Dir::State::status=/dev/null"]
+    subprocess.run([*apt, "update"], check=True)
+    subprocess.run([*apt, "install", "--simulate", "--no-install-recommends", *packages], check=True)
     venv.create(tmp_path / "venv", with_pip=True)
     python = tmp_path / "venv/bin/python"
     subprocess.run([python, "-m", "pip", "install", "--quiet", "-r", definition / "requirements.txt"], check=True)

@@ -173,6 +173,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /api/v1/submissions/{id}/files/missing", WRITTEN),
     ("POST /api/v1/submissions/{id}/files/banned", WRITTEN),
     ("GET /api/v1/submissions/{id}/flags", WORK),
+    ("GET /api/v1/submissions/{id}/task-problems", WORK),
     ("GET /api/v1/submissions/{id}/decisions", WORK),
     ("POST /api/v1/submissions/{id}/decisions", WRITTEN),
     ("GET /api/v1/submissions/{id}/envelope", WORK),
@@ -679,6 +680,9 @@ async fn submission(world: &World, route: &str, target: &str, caller: &Caller) -
         "PUT /api/v1/submissions/{id}/manifests/{commitment}" => {
             let body = json!({ "openings": openings.to_hex() });
             server.put(path(format!("/manifests/{commitment}"))).json(&body)
+        }
+        "GET /api/v1/submissions/{id}/task-problems" => {
+            server.get(path(format!("/task-problems{purpose}")))
         }
         "GET /api/v1/submissions/{id}/decisions" => {
             server.get(path(format!("/decisions{purpose}")))
