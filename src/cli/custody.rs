@@ -4,6 +4,7 @@ use std::{path::PathBuf, process::ExitCode};
 
 use attestry_api::{
     intake::submissions::{CustodyInfo, RecordInfo, SubmissionInfo},
+    releases::uses::{UseInfo, names_grader},
     transparency::timestamps::TimeStampInfo,
 };
 use attestry_client::{Client, write};
@@ -57,18 +58,29 @@ pub struct Arguments {
 /// The submission, unless the chain is of something else; the state of a draft's originals; and the events.
 type Chain = (Option<SubmissionInfo>, Option<originals::State>, Vec<CustodyInfo>);
 
-async fn fetch(arguments: &Arguments) -> Result<(Chain, Vec<RecordInfo>), Failure> {
+async fn fetch(arguments: &Arguments) -> Result<(Chain, Vec<RecordInfo>, Vec<UseInfo>), Failure> {
     let client = arguments.caller.connect().await?;
     let client = match &arguments.purpose {
         Some(purpose) => client.for_purpose(purpose),
         None => client,
     };
     let chain = fetch_chain(&client, arguments).await?;
-    let records = match chain.0 {
-        Some(_) => client.typed_records(arguments.subject).await?,
-        None => Vec::new(),
+    if chain.0.is_none() {
+        return Ok((chain, Vec::new(), Vec::new()));
+    }
+    let records = client.typed_records(arguments.subject).await?;
+    Ok((chain, records, fetch_graders(&client, arguments.subject).await?))
+}
+
+/// The judges and experts that consumers named as recipients, if the caller may see reported uses.
+async fn fetch_graders(client: &Client, submission: Uuid) -> Result<Vec<UseInfo>, Failure> {
+    let mut uses = match client.lineage(submission).await {
+        Ok(lineage) => lineage.uses,
+        Err(failure) if failure.status().is_some_and(|it| [403, 404].contains(&it.as_u16())) => Vec::new(),
+        Err(failure) => return Err(failure),
     };
-    Ok((chain, records))
+    uses.retain(|it| names_grader(&it.kind, &it.run, &it.model));
+    Ok(uses)
 }
 
 async fn fetch_chain(client: &Client, arguments: &Arguments) -> Result<Chain, Failure> {
@@ -99,7 +111,7 @@ async fn fetch_chain(client: &Client, arguments: &Arguments) -> Result<Chain, Fa
 }
 
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let ((submission, draft, events), records) = block_on(fetch(&arguments))?;
+    let ((submission, draft, events), records, graders) = block_on(fetch(&arguments))?;
     let record = recorded(arguments.subject, &events);
     let gaps = record.gaps();
     written(&arguments, &record, &time_bounds(&events))?;
@@ -154,6 +166,13 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     if !records.is_empty() {
         show_records(&records, output);
         told["records"] = serde_json::json!(records);
+    }
+    if !graders.is_empty() {
+        output.line("\nJudges and experts that consumers named as recipients:");
+        for used in &graders {
+            output.line(format_args!("  {}", attestry_terminal::describe_use(used)));
+        }
+        told["graders"] = serde_json::json!(graders);
     }
     output.json(&told);
     Ok(ExitCode::from(if gaps.is_empty() { 0 } else { super::output::REFUSED }))

@@ -16,7 +16,7 @@ import openpyxl
 import pptx
 import pytest
 import scripted
-from attestry.evaluation import criteria, experts, extract, grading, judge, pages, render, stats
+from attestry.evaluation import criteria, experts, extract, grading, judge, pages, render, results, stats
 from attestry.evaluation.folder import RunFolder
 from attestry.evaluation.records import Budget, Comparison, Output, Settings, TaskInfo
 from attestry.evaluation.results import gather
@@ -193,6 +193,9 @@ def test_a_rubric_that_was_released_as_text_keeps_its_points(name, scores):
 def test_an_answer_among_the_references_is_flagged(tmp_path, case, given):
     human = {path.name: path.read_bytes() for path in (FILES / "leaks" / case / "out").iterdir()}
     files = attempt(RunFolder(tmp_path), {"a.txt": b"x"}, human, references=[FILES / "leaks" / case / given])
+    asyncio.run(grading.flag_incomplete(files))
+    row = results._row(RunFolder(tmp_path), files.info.parent.name, 1)
+    assert (row.status, row.flags) == ("not-completed", ["answer-given"])
     assert graded(files, scripted.judge()).flags == ["answer-given"]
 
 

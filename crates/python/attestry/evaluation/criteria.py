@@ -2,12 +2,16 @@
 
 import csv
 import io
+import re
 from collections.abc import Iterator, Sequence
 
 from pydantic import AliasChoices, BaseModel, Field, FiniteFloat
 
 from .. import _native
 from .records import Mark
+
+LIST_ITEM = re.compile(r"^[ \t]*(?:[-*•]|\d+[.)])[ \t]+(\S.*)", re.MULTILINE)
+"""Kept for programs that import it. `read` decides what a criterion is."""
 
 
 class Criterion(BaseModel):

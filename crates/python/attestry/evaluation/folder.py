@@ -19,6 +19,7 @@ class TaskFolder:
         self.info = path / "task.json"
         self.human = path / "human"
         self.reference = path / "reference"
+        self.flags = path / "flags.json"
         attempt = path / f"epoch-{epoch}"
         self.files = attempt / "output"
         self.output = attempt / "output.json"

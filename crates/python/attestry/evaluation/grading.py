@@ -13,7 +13,7 @@ from inspect_ai.util import concurrency
 from . import criteria, judge, leaks, names
 from .budget import fit, is_whole
 from .folder import TaskFolder
-from .records import RETRIED, Budget, Comparison, Flag, Mark, Rendering, RubricGrades, TaskInfo
+from .records import RETRIED, Budget, Comparison, Flag, Mark, Rendering, RubricGrades, TaskFlags, TaskInfo
 from .render import render
 from .text import shorten
 
@@ -103,14 +103,27 @@ async def grade_attempt(files: TaskFolder, model: Model | None, budget: Budget) 
         (await _grade(model, attempt, comparison.budget or budget)).write(files.grades)
 
 
+async def flag_incomplete(files: TaskFolder) -> None:
+    """A task gives its answer away whether or not the agent completed it."""
+    if not files.comparison.exists() and not files.flags.exists() and files.info.exists():
+        info, reference, human = await _load_task(files)
+        flags = await to_thread.run_sync(leaks.find, files, info.prompt, reference, human, None)
+        TaskFlags(flags=flags).write(files.flags)
+
+
 async def _load(files: TaskFolder) -> Attempt:
+    info, reference, human = await _load_task(files)
+    return Attempt(files, info, reference, await _render(files.agent_files(), files.agent), human)
+
+
+async def _load_task(files: TaskFolder) -> tuple[TaskInfo, Rendering, Rendering]:
     info = TaskInfo.read(files.info)
     # A task's epochs share these renderings.
     async with concurrency(f"attestry-{info.task_id}", 1, visible=False):
         given = {name: path for name, path in info.reference_files.items() if not names.is_litter(name)}
         reference = await _render(given, files.reference)
         human = await _render(files.human_files(info), files.human)
-    return Attempt(files, info, reference, await _render(files.agent_files(), files.agent), human)
+    return info, reference, human
 
 
 async def _render(files: dict[str, Path], target: Path) -> Rendering:

@@ -35,15 +35,18 @@ def _is_copy(document: Document, among: Rendering) -> bool:
     return bool(document.sha256) and any(it.sha256 == document.sha256 for it in among.documents)
 
 
-def find(files: TaskFolder, prompt: str, reference: Rendering, human: Rendering, agent: Rendering) -> list[Flag]:
+def find(files: TaskFolder, prompt: str, reference: Rendering, human: Rendering, agent: Rendering | None) -> list[Flag]:
     wanted = set().union(*(_sequences(it.text) for it in human.documents))
-    given, delivered = _sequences(prompt) | _among(wanted, files.reference), _among(wanted, files.agent)
+    given = _sequences(prompt) | _among(wanted, files.reference)
     new = [it for it in human.documents if not _is_copy(it, reference)]
     if count_sources([it.name for it in human.documents]):
         # Work on a repository leaves most of it as it was.
         is_given = not new
     else:
         is_given = len(new) < len(human.documents) or any(_is_contained(_sequences(it.text), given) for it in new)
+    if agent is None:
+        return ["answer-given"] if is_given else []
+    delivered = _among(wanted, files.agent)
     # Two authors may write the same license or small file, so most of the work must agree.
     copied = [it for it in new if _is_copy(it, agent) or _is_contained(_sequences(it.text) - given, delivered)]
     is_copied = 2 * sum(len(it.text) + 1 for it in copied) >= sum(len(it.text) + 1 for it in new) > 0

@@ -180,6 +180,12 @@ class Comparison(Record):
     """What the judge accepted."""
 
 
+class TaskFlags(Record):
+    """What applies to an attempt that was not completed."""
+
+    flags: list[Flag]
+
+
 class Mark(Record):
     criterion: str
     points: float

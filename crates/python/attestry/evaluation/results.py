@@ -21,6 +21,7 @@ from .records import (
     RubricGrades,
     Settings,
     Status,
+    TaskFlags,
     TaskInfo,
 )
 
@@ -131,7 +132,8 @@ def _row(run: RunFolder, task_id: str, epoch: int) -> Result:
     folder = run.task(task_id, epoch)
     comparison, grades = Comparison.find(folder.comparison), RubricGrades.find(folder.grades)
     if comparison is None or grades is None:
-        return Result(task_id=task_id, epoch=epoch, status="not-completed")
+        known = comparison or TaskFlags.find(folder.flags)
+        return Result(task_id=task_id, epoch=epoch, status="not-completed", flags=known.flags if known else [])
     output = Output.read(folder.output)
     return Result(
         task_id=task_id,

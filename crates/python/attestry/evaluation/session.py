@@ -1,6 +1,7 @@
 """A run while its tasks go to models: signs the use and the recipients first, and the results last."""
 
 import re
+from contextlib import suppress
 from contextvars import ContextVar
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -14,7 +15,7 @@ from inspect_ai.util import LimitExceededError
 from .. import AttestryError, Client, ServiceError, UnusableInput, _native
 from . import dataset, statements, watch
 from .folder import RunFolder
-from .grading import grade_attempt
+from .grading import flag_incomplete, grade_attempt
 from .report import write_report
 from .results import gather, read_results
 from .summary import describe
@@ -91,6 +92,11 @@ class Session:
 
     async def finish(self) -> Path:
         """Signs the results, writes the report, and returns the proof. Waits while the log cannot be reached."""
+        for task_id in (self.data.tasks.keys() & self.manifest.task_ids) - self.watch.stopped:
+            for epoch in range(1, self.manifest.settings.epochs + 1):
+                # A purge may have deleted the task's files meanwhile.
+                with suppress(FileNotFoundError):
+                    await flag_incomplete(self.run.task(task_id, epoch))
         is_paused = False
         while True:
             try:

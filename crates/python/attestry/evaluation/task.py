@@ -15,6 +15,7 @@ from .agent import TOOL_SECONDS as TOOL_SECONDS
 from .agent import default_agent, default_sandbox
 from .dataset import default_trust
 from .folder import RunFolder
+from .other_scorers import RUN_FOLDER
 from .records import Budget, TaskInfo
 from .scorers import pairwise, rubric
 
@@ -90,6 +91,7 @@ def prepare(folder: str) -> Solver:
     """Tells any solver where the files go, or skips it if the run already has its output."""
 
     async def solve(state: TaskState, generate: Generate) -> TaskState:
+        state.store.set(RUN_FOLDER, folder)
         if RunFolder(folder).task(str(state.sample_id), state.epoch).output.exists():
             state.completed = True
         else:
