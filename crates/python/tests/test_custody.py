@@ -146,19 +146,25 @@ def test_a_recall_stops_a_run_and_every_copy_is_named(lab, cli, monkeypatch):
     results = Results.read(Path("elsewhere/live/results.json"))
     assert [(row.task_id, row.status) for row in results.rows] == [(lab.ids[third], "graded")]
 
-    log, foreign = read_eval_log(next(Path("inspect-logs").glob("*.eval"))), judge(lambda _: "GRADE: C")
+    foreign = mock("foreign", lambda _: ModelOutput.from_content("foreign", "GRADE: C"))
+    log = read_eval_log(next(Path("inspect-logs").glob("*.eval")))
     with pytest.raises(LimitExceededError, match=f"{lab.ids[first]} is recalled or suspended"):
         inspect_ai.score(log, model_graded_qa(model=foreign), model="mockllm/m", display="none")
     assert first not in str(foreign.calls)
     recalled = log.model_copy(update={"samples": [it for it in log.samples if it.id == lab.ids[first]]})
     write_eval_log(recalled, "inspect-logs/recalled.eval")
     log.samples = [it for it in log.samples if it.id == lab.ids[third]]
-    foreign = mock("foreign", lambda _: ModelOutput.from_content("foreign", "GRADE: C"))
     log.samples[0].store.clear()
     inspect_ai.score(log, model_graded_qa(model=foreign), model="mockllm/m", display="none")
     assert "judge: mockllm/foreign" in printed("lineage", lab.ids[third])
     assert "foreign" not in printed("lineage", lab.ids[first])
-    other = [Path(sys.executable).with_name("inspect"), "score", "inspect-logs/recalled.eval", "--scorer", "model_graded_qa"]
+    other = [
+        Path(sys.executable).with_name("inspect"),
+        "score",
+        "inspect-logs/recalled.eval",
+        "--scorer",
+        "model_graded_qa",
+    ]
     refused = subprocess.run([*other, "--action", "append", "--overwrite"], capture_output=True, text=True, check=False)
     assert refused.returncode and "Not sent to" in refused.stdout + refused.stderr
     Path("inspect-logs/recalled.eval").unlink()
