@@ -135,6 +135,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     })?;
     let has_matter = zip::ZipArchive::new(pack.as_file())
         .is_ok_and(|it| it.index_for_name("matter/response.pdf").is_some());
+    let unreadable = zip::ZipArchive::new(pack.as_file()).ok().and_then(|mut it| {
+        std::io::read_to_string(it.by_name(attestry_export::combined::UNREADABLE).ok()?).ok()
+    });
+    let unreadable: Vec<Uuid> =
+        unreadable.unwrap_or_default().lines().filter_map(|it| it.parse().ok()).collect();
     pack.keep()?;
     output.good(format_args!("{}: {bytes} bytes, verified offline", out.display()));
     let withheld = if is_shown_all {
@@ -144,6 +149,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     };
     let noun = if submissions == 1 { "submission" } else { "submissions" };
     output.line(format_args!("  {submissions} {noun}, for {}: {withheld}", arguments.reader()));
+    for id in &unreadable {
+        output.caution(format_args!("the pack is incomplete: {id} cannot be read, and is left out; ask the operator to run attestry fsck"));
+    }
     if has_matter {
         output
             .line("  start with matter/response.pdf, which also lists what the package leaves out");
@@ -170,8 +178,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         ));
     }
     output.line("  verify it anywhere with: attestry verify FILE --trust FILE");
-    output.json(&serde_json::json!({ "pack": out, "bytes": bytes, "verified": true, "submissions": submissions, "reader": arguments.reader(), "omits_originals": omits_originals, "format_version": format }));
-    Ok(ExitCode::SUCCESS)
+    output.json(&serde_json::json!({ "pack": out, "bytes": bytes, "verified": true, "submissions": submissions, "reader": arguments.reader(), "omits_originals": omits_originals, "format_version": format, "unreadable": unreadable }));
+    Ok(ExitCode::from(if unreadable.is_empty() { 0 } else { super::output::REFUSED }))
 }
 
 /// A progress bar, which is drawn only on a terminal.

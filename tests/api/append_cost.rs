@@ -17,24 +17,35 @@ const LEDGER_STATEMENTS: u64 = 10;
 const KEYRING_STATEMENTS: u64 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Cost {
-    statements: u64,
-    commits: u64,
-    guard_writes: u64,
+pub struct Cost {
+    pub statements: u64,
+    pub commits: u64,
+    pub guard_writes: u64,
 }
 
-async fn cost_of(work: impl Future) -> Cost {
-    let counters = || {
-        let text = attestry::http::metrics::install().unwrap().render();
-        ["sql_statements", "sql_commits", "guard_writes"].map(|name| {
-            let prefix = format!("attestry_{name}_total ");
-            text.lines()
-                .find_map(|line| line.strip_prefix(&prefix))
-                .unwrap()
-                .parse::<u64>()
-                .unwrap()
-        })
-    };
+/// Whether this process runs only the named test. If not, it runs that test in another process.
+pub fn is_alone(test: &str) -> bool {
+    if std::env::var_os(ALONE).is_some() {
+        return true;
+    }
+    let output = Command::new(std::env::current_exe().unwrap())
+        .args([test, "--exact"])
+        .env(ALONE, "yes")
+        .output()
+        .unwrap();
+    let printed = String::from_utf8_lossy(&output.stdout);
+    assert!(printed.contains("ok. 1 passed"), "{printed}");
+    false
+}
+
+pub fn counter(name: &str) -> u64 {
+    let (text, prefix) =
+        (attestry::http::metrics::install().unwrap().render(), format!("attestry_{name}_total "));
+    text.lines().find_map(|line| line.strip_prefix(&prefix)).map_or(0, |it| it.parse().unwrap())
+}
+
+pub async fn cost_of(work: impl Future) -> Cost {
+    let counters = || ["sql_statements", "sql_commits", "guard_writes"].map(counter);
     let before = counters();
     work.await;
     let after = counters();
@@ -44,11 +55,7 @@ async fn cost_of(work: impl Future) -> Cost {
 
 #[tokio::test]
 async fn statements_and_syncs_grow_with_batches_and_not_with_entries() {
-    if std::env::var_os(ALONE).is_none() {
-        let mut alone = Command::new(std::env::current_exe().unwrap());
-        let output = alone.args([NAME, "--exact"]).env(ALONE, "yes").output().unwrap();
-        let printed = String::from_utf8_lossy(&output.stdout);
-        assert!(printed.contains("ok. 1 passed"), "{printed}");
+    if !is_alone(NAME) {
         return;
     }
     engine::stay_on_sqlite();

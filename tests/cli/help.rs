@@ -136,6 +136,19 @@ fn a_measurement_is_one_object() {
     assert_eq!(run.exits(DONE).json()["members"], 3);
     let run = attestry(&["--json", "bench", "combined-pack", "--submissions", "1", "--times", "2"]);
     assert_eq!(run.exits(DONE).json()["packs"][1]["submissions"], 2);
+    let run = attestry(&[
+        "--json",
+        "bench",
+        "takedown",
+        "--submissions",
+        "2",
+        "--entries",
+        "4",
+        "--queries",
+        "1",
+        "--urgent",
+    ]);
+    assert_eq!(run.exits(DONE).json()["erased"], 2);
     let folder = tempfile::tempdir().unwrap();
     let filled = folder.path().join("queue");
     attestry(&["bench", "fill-queue", filled.to_str().unwrap(), "--submissions", "2"]).exits(DONE);

@@ -73,7 +73,9 @@ fn a_letter_leads_to_an_erasure_a_package_and_a_dated_status() {
     ]);
     scene.run("lena", &["case", "certificate", case, "--out", &certificate]).exits(REFUSED);
     scene.run("leo", &["case", "approve", case, "--yes"]).exits(DONE);
+    assert_eq!(scene.run("lena", &["case", "wait", case]).exits(REFUSED).json()["erased"], 0);
     run(&["case", "step", case, "remediating", "--reason", "erasure-approved", "--yes"]);
+    assert_eq!(run(&["case", "wait", case])["erased"], 1);
     reaches(&scene, case, "closed");
     assert_eq!(run(&["case", "exposure", case])["exposure"][0]["submissions"], json!([id]));
     run(&["case", "certificate", case, "--out", &certificate]);

@@ -28,6 +28,7 @@ ON_POSTGRES = [
     "api::takedown::counter::",
     "api::takedown::content::",
     "api::takedown::packs::",
+    "api::takedown::sets::",
     "api::duplicates::edited_",
 ]
 # What differs on one node of several: shared sign-ins and leases.

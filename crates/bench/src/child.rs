@@ -27,6 +27,11 @@ pub struct ServiceOptions {
 }
 
 impl ServiceOptions {
+    /// The same program on another database.
+    pub(super) fn with_database(&self, database: Option<String>) -> Self {
+        Self { database, service: self.service.clone() }
+    }
+
     /// Starts it on this data directory.
     ///
     /// # Errors
@@ -163,6 +168,22 @@ impl ServiceProcess {
     pub fn processor_seconds(&self) -> Option<f64> {
         let stat = fs::read_to_string(format!("/proc/{}/stat", self.process.id())).ok()?;
         processor_seconds_of(&stat)
+    }
+
+    /// Waits for background work, which would compete with a measurement.
+    pub(super) async fn wait_until_idle(&self) {
+        const BUSY_SECONDS_MAX: f64 = 0.3;
+        for _ in 0..100 {
+            let before = self.processor_seconds();
+            tokio::time::sleep(Duration::from_secs(2)).await;
+            if self
+                .processor_seconds()
+                .zip(before)
+                .is_none_or(|(now, before)| now - before < BUSY_SECONDS_MAX)
+            {
+                return;
+            }
+        }
     }
 
     /// Sends SIGTERM and waits until everything is on disk.

@@ -76,6 +76,15 @@ impl Prng {
         (self.0 >> 11) as f64 / (1_u64 << 53) as f64
     }
 
+    /// A text in which every other word is rare, so that no two resemble each other by chance.
+    pub(super) fn distinctive_text(&mut self, words: usize) -> String {
+        Vec::from_iter(
+            (0..words / 2)
+                .map(|_| format!("{} {}", self.word(), word((self.unit() * VOCABULARY) as u32))),
+        )
+        .join(" ")
+    }
+
     /// The next random word.
     pub(super) fn word(&mut self) -> &'static str {
         static BY_RANK: LazyLock<Vec<String>> =

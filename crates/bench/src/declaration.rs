@@ -55,13 +55,28 @@ pub(super) struct Declaration {
     catalogue: ClauseCatalogue,
     interview: Interview,
     scanner: Scanner,
+    /// Words of a deliverable, if it is more than a line.
+    words: Option<usize>,
 }
 
 impl Declaration {
     pub(super) async fn of(client: &Client) -> Result<Self, Failure> {
         let catalogue = catalogue(client).await?;
         let interview = Interview::new(&catalogue, "en", &[].into()).map_err(Failure::service)?;
-        Ok(Self { catalogue, interview, scanner: Scanner::new(load_rules(None)?) })
+        Ok(Self { catalogue, interview, scanner: Scanner::new(load_rules(None)?), words: None })
+    }
+
+    pub(super) fn with_words(self, words: usize) -> Self {
+        Self { words: Some(words), ..self }
+    }
+
+    /// Makes a whole submission, and returns its ID.
+    pub(super) async fn submit(&self, contractor: &Client, number: u32) -> Result<Uuid, Failure> {
+        let statements = self.upload_and_sign(contractor, number, false).await?;
+        contractor
+            .register_attestations(&Vec::from_iter(statements.iter().map(|it| it.bytes.to_vec())))
+            .await?;
+        super::fill::subject_of(&statements[0])
     }
 
     /// Uploads a short request and deliverable, and returns the statements to register.
@@ -78,7 +93,11 @@ impl Declaration {
             (Role::Request, "prompt/request.txt".to_owned()),
             (Role::Deliverable, format!("{} memo.txt", words(2))),
         ] {
-            let text = words(20).into_bytes();
+            let text = match self.words.filter(|_| role == Role::Deliverable) {
+                Some(count) => Prng(id.as_u64_pair().0).distinctive_text(count),
+                None => words(20),
+            }
+            .into_bytes();
             scanned.push(File::of(path.clone(), text.clone()));
             let (media_type, salt) = ("text/plain".to_owned(), random_bytes(&OsEntropy));
             let file = FileRecord {

@@ -50,7 +50,7 @@ pub fn one_of(submissions: &[(usize, Uuid)], number: usize) -> (usize, Uuid) {
     submissions[number * step % submissions.len()]
 }
 
-fn subject_of(prepared: &Prepared) -> Result<Uuid, Failure> {
+pub(super) fn subject_of(prepared: &Prepared) -> Result<Uuid, Failure> {
     let (statement, _) = SignedStatement::parse(&prepared.bytes).map_err(Failure::service)?;
     match statement.header().subject {
         Subject::Submission(id) => Ok(id),

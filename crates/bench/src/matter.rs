@@ -76,22 +76,6 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     Ok(ExitCode::SUCCESS)
 }
 
-/// A service that has just started may compare the content of open cases, which would compete with the requests.
-async fn wait_until_idle(service: &ServiceProcess) {
-    const BUSY_SECONDS_MAX: f64 = 0.3;
-    for _ in 0..100 {
-        let before = service.processor_seconds();
-        tokio::time::sleep(Duration::from_secs(2)).await;
-        if service
-            .processor_seconds()
-            .zip(before)
-            .is_none_or(|(now, before)| now - before < BUSY_SECONDS_MAX)
-        {
-            return;
-        }
-    }
-}
-
 async fn measure(
     arguments: &Arguments,
     service: &ServiceProcess,
@@ -114,7 +98,7 @@ async fn measure(
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
 
-    wait_until_idle(service).await;
+    service.wait_until_idle().await;
 
     let mut requests = Vec::new();
     for (label, words) in [

@@ -12,7 +12,11 @@ use attestry_client::{Client, failure::Failure};
 use attestry_proof::{
     cose::Subject,
     hash::Hash,
-    payload::{Official, OfficialBody, Payload, case::CaseState, text::Passage},
+    payload::{
+        Official, OfficialBody, Payload,
+        case::{CaseState, CaseStep},
+        text::Passage,
+    },
 };
 use attestry_sdk::{
     signing::{SigningOptions, preview::catalogue, receipts::register},
@@ -26,12 +30,13 @@ use uuid::Uuid;
 
 use super::{
     append::contractors,
-    child::ServiceProcess,
+    corpus::{Corpus, CorpusOptions},
     fill::{CONNECTIONS, fill, one_of},
     latency::Latencies,
     machine::Machine,
     members::Enroller,
     search::wait_for_index,
+    urgent,
 };
 
 /// Bytes of each submission's file.
@@ -42,15 +47,17 @@ const POLL_INTERVAL: [Duration; 2] = [Duration::from_millis(2), Duration::from_m
 /// Options.
 #[derive(clap::Args)]
 pub struct Arguments {
-    /// Number of log entries, each about a different submission.
+    /// Number of further log entries, each about a different submission.
     #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u32).range(1..))]
     entries: u32,
-    /// Number of submissions to erase in one case, each with one file.
+    /// Number of released submissions to erase in one case.
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(1..))]
     submissions: u32,
     /// Number of sequential chain-of-custody requests.
     #[arg(long, default_value_t = 5_000, value_parser = clap::value_parser!(u32).range(1..))]
     queries: u32,
+    #[command(flatten)]
+    corpus: CorpusOptions,
 }
 
 /// The results.
@@ -63,6 +70,7 @@ struct Report {
     erased: u64,
     /// From the erasure order until the case is closed.
     erase_seconds: f64,
+    slowest_urgent_seconds: Option<f64>,
     memory_peak_bytes: Option<u64>,
     machine: Machine,
 }
@@ -72,10 +80,9 @@ struct Report {
 /// # Errors
 /// A service that does not start or refuses.
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
-    let directory = tempfile::tempdir().map_err(Failure::service)?;
-    let service = ServiceProcess::start(&directory.path().join("data"))?;
-    let report = block_on(measure(arguments, &service, directory.path()))?;
-    service.stop()?;
+    let corpus = arguments.corpus.open(arguments.submissions)?;
+    let report = block_on(measure(arguments, &corpus))?;
+    corpus.service.stop()?;
     output.heading(format_args!("{} entries", report.entries));
     output.line(format_args!("  {}, client and service together", report.machine));
     output.row("custody p50, ms", report.custody_ms_p50, 2);
@@ -83,6 +90,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     output.row("custody max, ms", report.custody_ms_max, 2);
     output.row("submissions erased in one case", report.erased, 0);
     output.row("erasure time, s", report.erase_seconds, 1);
+    if let Some(seconds) = report.slowest_urgent_seconds {
+        output.row("slowest hold and withdrawal meanwhile, s", seconds, 2);
+    }
     if let Some(bytes) = report.memory_peak_bytes {
         output.row("service peak memory, MiB", bytes as f64 / f64::from(1 << 20), 1);
     }
@@ -90,14 +100,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     Ok(ExitCode::SUCCESS)
 }
 
-async fn measure(
-    arguments: &Arguments,
-    service: &ServiceProcess,
-    directory: &Path,
-) -> Result<Report, Failure> {
-    let trust = directory.join("trust.policy");
-    let (enroller, admin) = Enroller::first(service, &trust).await?;
-    let officers = Officers::join(&enroller, &admin, directory).await?;
+async fn measure(arguments: &Arguments, corpus: &Corpus) -> Result<Report, Failure> {
+    let ((enroller, admin), service) = (corpus.admin().await?, &corpus.service);
+    let officers = Officers::join(&enroller, &admin, corpus.directory.path()).await?;
     let signers = contractors(&admin, service.url()).await?;
     let submissions = fill(arguments.entries as usize, &admin, &signers).await?;
     let mut owners = Vec::with_capacity(signers.len());
@@ -114,11 +119,12 @@ async fn measure(
             return Err(Failure::refused(format!("nothing is known about {id}")));
         }
     }
-    let erased = &submissions[..submissions.len().min(arguments.submissions as usize)];
-    store_files(&owners, erased).await?;
-    let erased: Vec<Uuid> = erased.iter().map(|(_, id)| *id).collect();
-    officers.await_index().await?;
-    let (elapsed, erased) = officers.erase(&erased).await?;
+    let case = officers.approve(&corpus.contents.submissions).await?;
+    corpus.settle(&officers.first).await?;
+    let (elapsed, slowest_urgent_seconds) =
+        urgent::during(arguments.corpus.urgent, corpus, &officers.second, officers.order(case))
+            .await?;
+    let erased = officers.first.case(case).await?.erased;
     let [p50, p99, max] = latencies.percentiles_ms([500, 990, 1000]);
     Ok(Report {
         entries: submissions.len(),
@@ -127,6 +133,7 @@ async fn measure(
         custody_ms_max: max,
         erased,
         erase_seconds: elapsed.as_secs_f64(),
+        slowest_urgent_seconds,
         memory_peak_bytes: service.memory_peak_bytes(),
         machine: Machine::this(),
     })
@@ -179,6 +186,12 @@ impl Officers {
 
     /// Erases the submissions in one case; returns the duration and the number erased.
     pub(super) async fn erase(&self, submissions: &[Uuid]) -> Result<(Duration, u64), Failure> {
+        let case = self.approve(submissions).await?;
+        Ok((self.order(case).await?, self.first.case(case).await?.erased))
+    }
+
+    /// Takes a new case up to the second officer's approval.
+    async fn approve(&self, submissions: &[Uuid]) -> Result<Uuid, Failure> {
         let (ground, received) = ("gdpr-erasure".to_owned(), "A letter.".to_owned());
         let letter = OpenCaseRequest { ground, received, ..OpenCaseRequest::default() };
         let case = self.first.open_case(&letter).await?;
@@ -190,22 +203,38 @@ impl Officers {
         self.step(case, (CaseState::Upheld, "erasure-due"), vec![]).await?;
         let agreement = case_approval(&self.second.case(case).await?, None)?;
         self.sign_and_register(&self.second, case, agreement).await?;
+        Ok(case)
+    }
+
+    /// The time from the erasure order until the case is closed.
+    async fn order(&self, case: Uuid) -> Result<Duration, Failure> {
+        let step =
+            self.draft_step(case, (CaseState::Remediating, "erasure-approved"), vec![]).await?;
         let started = Instant::now();
         // The officer's client then waits for a checkpoint, which is not part of the erasure.
-        let ordering = self.step(case, (CaseState::Remediating, "erasure-approved"), vec![]);
+        let ordering = self.sign_and_register(&self.first, case, step);
         let closing = async {
             self.wait_for_state(case, CaseState::Closed).await.map(|()| started.elapsed())
         };
         let ((), elapsed) = tokio::try_join!(ordering, closing)?;
-        Ok((elapsed, self.first.case(case).await?.erased))
+        Ok(elapsed)
     }
 
     pub(super) async fn step(
         &self,
         case: Uuid,
-        (to, reason): (CaseState, &str),
+        step: (CaseState, &str),
         lines: Vec<String>,
     ) -> Result<(), Failure> {
+        self.sign_and_register(&self.first, case, self.draft_step(case, step, lines).await?).await
+    }
+
+    async fn draft_step(
+        &self,
+        case: Uuid,
+        (to, reason): (CaseState, &str),
+        lines: Vec<String>,
+    ) -> Result<CaseStep, Failure> {
         let next = StepDecision {
             to,
             reason: reason.parse().map_err(Failure::usage)?,
@@ -214,8 +243,7 @@ impl Officers {
             evidence: Vec::new(),
             ground: None,
         };
-        let body = next_step(&self.first, case, next).await?;
-        self.sign_and_register(&self.first, case, body).await
+        next_step(&self.first, case, next).await
     }
 
     async fn sign_and_register<B: OfficialBody>(

@@ -3,7 +3,8 @@
 use attestry_api::legal::{
     cases::CaseOpenedInfo,
     matters::{
-        CaseListed, DocumentInfo, DocumentMatches, DocumentRole, ExposureRow, LetterRequest,
+        CaseListed, DocumentInfo, DocumentMatches, DocumentRole, ErasureProgress, ExposureRow,
+        LetterRequest,
     },
 };
 use attestry_proof::size::TreeSize;
@@ -49,6 +50,14 @@ impl Client {
 
     pub async fn case_exposure(&self, case: Uuid) -> Result<Vec<ExposureRow>, Failure> {
         self.get_signed(&format!("/api/v1/cases/{case}/exposure")).await
+    }
+
+    /// How far the erasure of a case has come.
+    ///
+    /// # Errors
+    /// A [`Failure`] if this key does not handle the case.
+    pub async fn erasure_progress(&self, case: Uuid) -> Result<ErasureProgress, Failure> {
+        self.get_signed(&format!("/api/v1/cases/{case}/progress")).await
     }
 
     pub async fn case_certificate(&self, case: Uuid) -> Result<Vec<u8>, Failure> {

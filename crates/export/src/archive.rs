@@ -4,7 +4,7 @@
 use std::io::{self, Write};
 
 use attestry_proof::{hash::Hash, pack::PackFile, payload::fields::Digest};
-use sha2::{Digest as _, Sha256};
+use aws_lc_rs::digest::{Context, SHA256};
 use zip::{
     CompressionMethod, DateTime, ZipWriter,
     write::{SimpleFileOptions, StreamWriter},
@@ -44,7 +44,7 @@ impl<W: Write> PackWriter<W> {
             .unix_permissions(0o644)
             .large_file(size > u64::from(u32::MAX));
         self.zip.start_file(path, options)?;
-        Ok(OpenFile { pack: self, path: path.to_owned(), size: 0, hasher: Sha256::new() })
+        Ok(OpenFile { pack: self, path: path.to_owned(), size: 0, hasher: Context::new(&SHA256) })
     }
 
     /// What was written so far, in ascending order of paths.
@@ -71,13 +71,15 @@ pub struct OpenFile<'a, W: Write> {
     pack: &'a mut PackWriter<W>,
     path: String,
     size: u64,
-    hasher: Sha256,
+    /// Faster than `sha2` on processors without SHA instructions.
+    hasher: Context,
 }
 
 impl<W: Write> OpenFile<'_, W> {
     /// Ends the file; answers with its SHA-256.
     pub fn close(self) -> Hash {
-        let sha256 = Hash(self.hasher.finalize().into());
+        let mut sha256 = Hash([0; 32]);
+        sha256.0.copy_from_slice(self.hasher.finish().as_ref());
         let Self { path, size, .. } = self;
         self.pack.written.push(PackFile { path, size, sha256: Digest(sha256) });
         sha256

@@ -188,6 +188,26 @@ impl Dossier {
     #[doc(hidden)]
     #[must_use]
     pub fn evidence_files(&self) -> BTreeMap<String, Vec<u8>> {
+        let derived =
+            [self.custody.to_json(), to_csv(&self.custody), self.evidence.key_history().to_json()];
+        self.files_from(derived, self.statements.clone(), self.payloads.clone())
+    }
+
+    /// The same after [`Self::check`], with the very bytes that were checked. They are moved out, as are the signed ones.
+    #[doc(hidden)]
+    pub fn take_evidence_files(&mut self) -> BTreeMap<String, Vec<u8>> {
+        let Evidence { custody_json, custody_csv, keys_json, .. } = &mut self.evidence;
+        let derived = [custody_json, custody_csv, keys_json].map(std::mem::take);
+        let [statements, payloads] = [&mut self.statements, &mut self.payloads].map(std::mem::take);
+        self.files_from(derived, statements, payloads)
+    }
+
+    fn files_from(
+        &self,
+        [custody_json, custody_csv, keys]: [Vec<u8>; 3],
+        statements: BTreeMap<u64, Vec<u8>>,
+        payloads: BTreeMap<u64, Vec<u8>>,
+    ) -> BTreeMap<String, Vec<u8>> {
         let mut files = BTreeMap::new();
         let mut add = |path: String, bytes: Vec<u8>| drop(files.insert(path, bytes));
         let [newest, first] = &self.checkpoints;
@@ -202,14 +222,14 @@ impl Dossier {
             add(path("tst"), token.clone());
             add(path("json"), consistency_json(bound.size, to, consistency));
         }
-        add(pack::CUSTODY_JSON.into(), self.custody.to_json());
-        add(pack::CUSTODY_CSV.into(), to_csv(&self.custody));
-        add(pack::KEYS.into(), self.evidence.key_history().to_json());
-        for (index, statement) in &self.statements {
-            add(pack::statement_path(*index), statement.clone());
+        add(pack::CUSTODY_JSON.into(), custody_json);
+        add(pack::CUSTODY_CSV.into(), custody_csv);
+        add(pack::KEYS.into(), keys);
+        for (index, statement) in statements {
+            add(pack::statement_path(index), statement);
         }
-        for payload in self.payloads.values() {
-            add(format!("{}{}.json", pack::PAYLOADS, Hash::of(payload)), payload.clone());
+        for payload in payloads.into_values() {
+            add(format!("{}{}.json", pack::PAYLOADS, Hash::of(&payload)), payload);
         }
         for (manifest, openings) in &self.openings {
             let name = self.evidence.version_of(self.index.subject, manifest).folder();

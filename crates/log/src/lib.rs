@@ -10,7 +10,6 @@
 
 #![forbid(unsafe_code)]
 
-mod edge;
 pub mod fsck;
 pub mod guard;
 mod history;
@@ -21,6 +20,7 @@ mod open;
 mod proofs;
 mod publisher;
 mod sequencer;
+mod tile_cache;
 #[doc(hidden)]
 pub mod witness;
 
@@ -70,7 +70,7 @@ struct Shared {
     ledger: Arc<dyn Ledger>,
     guard: Arc<dyn Guard>,
     history: history::History,
-    edge: edge::Edge,
+    tile_cache: tile_cache::TileCache,
     lineage: attestry_proof::payload::succession::Lineage,
     signers: LogSigners,
     clock: Arc<dyn Clock>,
@@ -192,6 +192,8 @@ impl Log {
         }
         others.iter_mut().for_each(|other| other.preconditions.clone_from(&first.preconditions));
         self.shared.refuse_if_stopped()?;
+        // The members of a set then share a commit.
+        attestry_store::sets::regroup().await;
         let mut logged = Vec::with_capacity(candidates.len());
         let (waiting, answer) = sequencer::Waiting::new(candidates);
         self.queue.send(waiting).await.map_err(|_| self.shared.stop_reason())?;

@@ -262,7 +262,7 @@ impl Open {
             note_key,
             lineage,
             history: Default::default(),
-            edge: Default::default(),
+            tile_cache: Default::default(),
             ledger: self.ledger,
             guard: self.guard,
             signers: self.signers,

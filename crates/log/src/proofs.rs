@@ -1,11 +1,14 @@
 //! Proofs about entries that are already there, read out of tiles.
 
+use std::sync::Arc;
+
 use attestry_proof::{
     cose::receipt::RootSignature,
     hash::Hash,
     log::{
         proof_file::LogProof,
-        tile::{TileId, TileSet, consistency_tiles, inclusion_tiles},
+        tile::{TileId, TileNodes, TileSet, consistency_tiles, inclusion_tiles},
+        tree::verify_consistency,
     },
     size::{LeafIndex, TreeSize},
 };
@@ -60,6 +63,29 @@ impl Log {
         Ok(Some(Snapshot { head, note, signature }))
     }
 
+    /// The first checkpoint that has an entry, with its size and the proof that `later` continues it.
+    ///
+    /// # Errors
+    /// If the entry is not in `later`, or the stored batch is not on its history.
+    #[doc(hidden)]
+    pub async fn first_checkpoint(
+        &self,
+        index: LeafIndex,
+        later: &Snapshot,
+    ) -> Result<(TreeSize, Vec<u8>, Vec<Hash>), LogError> {
+        let Head { size, root } = later.head;
+        let batch =
+            self.shared.ledger.batch_of(index).await?.ok_or(LogError::Beyond { index, size })?;
+        let path = self.consistency(batch.size, size).await?;
+        verify_consistency(batch.size, &batch.root, size, &root, &path)
+            .map_err(|_| StoreError::Corrupt { what: "batch", place: batch.size.0 })?;
+        Ok((
+            batch.size,
+            publisher::sign(&self.shared, Head { size: batch.size, root: batch.root })?.note,
+            path,
+        ))
+    }
+
     /// The size after the batch in which an entry came.
     ///
     /// # Errors
@@ -90,7 +116,7 @@ impl Log {
             return Err(LogError::Beyond { index, size });
         }
         let tiles = self.shared.proof_tiles(inclusion_tiles(index, size)?).await?;
-        Ok(tiles.inclusion(index, size)?)
+        Ok(TileNodes::inclusion(&tiles, index, size)?)
     }
 
     /// The consistency path between two sizes (RFC 9162 §2.1.4.1).
@@ -102,23 +128,14 @@ impl Log {
             return Err(LogError::Beyond { index: LeafIndex(old.0), size: new });
         }
         let tiles = self.shared.proof_tiles(consistency_tiles(old, new)?).await?;
-        Ok(tiles.consistency(old, new)?)
+        Ok(TileNodes::consistency(&tiles, old, new)?)
     }
 }
 
 impl Shared {
-    /// As [`Self::tiles`], with the right edge from memory. Only for sizes that were acknowledged.
-    async fn proof_tiles(&self, wanted: Vec<TileId>) -> Result<TileSet, LogError> {
-        let mut tiles = TileSet::new();
-        for tile in wanted {
-            if let Some(bytes) = self.edge.get(tile) {
-                tiles.insert(tile, &bytes)?;
-            } else if let Some(bytes) = self.ledger.tile(tile).await? {
-                tiles.insert(tile, &bytes)?;
-                self.edge.keep(tile, &bytes);
-            }
-        }
-        Ok(tiles)
+    /// Only for sizes that were acknowledged.
+    async fn proof_tiles(&self, wanted: Vec<TileId>) -> Result<Vec<Arc<TileNodes>>, LogError> {
+        self.tile_cache.get_all(&*self.ledger, wanted).await
     }
 
     pub(super) async fn tiles(&self, wanted: Vec<TileId>) -> Result<TileSet, LogError> {

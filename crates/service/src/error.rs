@@ -524,6 +524,15 @@ impl ServiceError {
         }
     }
 
+    /// Whether reading one submission failed because of what is stored for it, so that others may still be readable.
+    pub(crate) fn is_damage(&self) -> bool {
+        match self {
+            Self::Busy | Self::Log(_) | Self::Erased { .. } | Self::TooLarge { .. } => false,
+            Self::Vault(error) if Self::is_outage(error) => false,
+            _ => !self.is_transient(),
+        }
+    }
+
     /// As [`Self::is_unreachable`], for any error: such a store fails with an I/O error of kind `NotConnected` as the cause.
     #[doc(hidden)]
     #[must_use]

@@ -31,3 +31,6 @@ pub mod sqlite;
 pub mod transparency;
 #[doc(hidden)]
 pub mod usage;
+
+#[doc(hidden)]
+pub use db::sets;

@@ -8,8 +8,9 @@ use attestry_proof::hash::Hash;
 use attestry_store::{
     files::ObjectId,
     keyring::{Epoch, SubmissionKeyState},
+    sets::{in_sets, try_in_sets},
 };
-use futures_util::{StreamExt as _, future::join_all};
+use futures_util::StreamExt as _;
 use uuid::Uuid;
 
 use super::{KeysError, StoredPart, Vault, VaultError};
@@ -18,7 +19,7 @@ use super::{KeysError, StoredPart, Vault, VaultError};
 const OBJECTS_PER_QUESTION: usize = 65_536;
 /// Submissions whose objects are deleted at the same time, and whose records go in one transaction: others write between
 /// those.
-const SUBJECTS_AT_ONCE: usize = 128;
+const SUBJECTS_AT_ONCE: usize = 1024;
 
 impl Vault {
     /// Destroys the submission's key and with it every payload, file and object key under it; then
@@ -35,7 +36,7 @@ impl Vault {
         }
     }
 
-    /// As [`Vault::erase_submission`], for many: their keys go in one transaction. Answers with those
+    /// As [`Vault::erase_submission`], for many: their keys go first. Answers with those
     /// of which something is left, which keep the others from nothing.
     ///
     /// # Errors
@@ -48,7 +49,7 @@ impl Vault {
         // What is recorded from here on is deleted by its sender; what was recorded before is found below.
         let mut left = Vec::new();
         for some in subjects.chunks(SUBJECTS_AT_ONCE) {
-            let deleted = join_all(some.iter().map(|subject| self.delete_objects(*subject))).await;
+            let deleted = in_sets(some.iter().map(|subject| self.delete_objects(*subject))).await;
             let mut gone = Vec::with_capacity(some.len());
             for (subject, deleted) in some.iter().zip(deleted) {
                 match deleted {
@@ -81,14 +82,12 @@ impl Vault {
             .filter(|state| matches!(state, SubmissionKeyState::Destroyed { .. }))
             .map(|state| state.subject())
             .collect();
-        let mut left = Vec::new();
-        for subject in subjects {
-            if !destroyed.contains(subject) || !self.files().objects_of(*subject).await?.is_empty()
-            {
-                left.push(*subject);
-            }
-        }
-        Ok(left)
+        let objects = try_in_sets(subjects.iter().map(|it| self.files().objects_of(*it))).await?;
+        let left = subjects
+            .iter()
+            .zip(objects)
+            .filter(|(it, objects)| !destroyed.contains(it) || !objects.is_empty());
+        Ok(left.map(|(subject, _)| *subject).collect())
     }
 
     /// SHA-256 of every stored file of a submission, and how many sealed objects hold its content.

@@ -217,15 +217,17 @@ impl Objects {
             None => (part_path(object, part), 0),
         };
         let required = at + sealed_length(length);
-        let (header, found) =
-            self.get(&path, &place, at..at + HEADER_BYTES as u64, required).await?;
+        let is_short = length <= CHUNK_BYTES as u64;
+        let end = if is_short { required } else { at + HEADER_BYTES as u64 };
+        let (start, found) = self.get(&path, &place, at..end, required).await?;
         let complete = if packed.is_some() { found >= required } else { found == required };
-        let Some(header) = header.first_chunk::<HEADER_BYTES>().filter(|_| complete) else {
+        let Some(header) = start.first_chunk::<HEADER_BYTES>().filter(|_| complete) else {
             return Err(ObjectError::Length { object, part, found, required });
         };
         let cipher = PartCipher::open(key, &place, header)
             .map_err(|fault| ObjectError::at(&place, fault))?;
-        Ok(PartReader { objects: self.clone(), path, at, cipher, place, length })
+        let only_chunk = is_short.then(|| (start.slice(HEADER_BYTES..), found));
+        Ok(PartReader { objects: self.clone(), path, at, cipher, place, length, only_chunk })
     }
 
     /// The bytes of the range as far as they exist, and the length of the whole object, which
@@ -360,6 +362,8 @@ impl PartWriter {
 
 /// A part whose length and header were checked.
 pub(super) struct PartReader {
+    /// The chunk of a short part, which was read with its header, and the size of the stored object.
+    only_chunk: Option<(Bytes, u64)>,
     objects: Objects,
     path: Path,
     /// Where the part begins in the stored object.
@@ -383,7 +387,10 @@ impl PartReader {
         let required = (chunks_at + end * SEALED).min(self.at + sealed_length(self.length));
         let range = chunks_at + first * SEALED..required;
         let wanted = range.end - range.start;
-        let (window, found) = self.objects.get(&self.path, &self.place, range, required).await?;
+        let (window, found) = match self.only_chunk.take() {
+            Some(read) => read,
+            None => self.objects.get(&self.path, &self.place, range, required).await?,
+        };
         if window.len() as u64 != wanted {
             let (object, part) = (self.place.object, self.place.part);
             return Err(ObjectError::Length { object, part, found, required });

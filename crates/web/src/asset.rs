@@ -164,6 +164,7 @@ static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| {
         Asset::new("verify-de.js", script, verifier::tables_in("de")),
         Asset::new("entry.js", script, verifier::library() + include_str!("assets/entry.js")),
         Asset::new("sign.js", script, signing()),
+        Asset::new("progress.js", script, include_str!("assets/progress.js").into()),
         Asset::new("matter.js", script, include_str!("assets/matter.js").into()),
         Asset::new("drafts.js", script, MEMBER.to_owned() + include_str!("assets/drafts.js")),
         Asset::new("lists.js", script, include_str!("releases/lists.js").into()),

@@ -64,6 +64,7 @@ fn router_with(app: AppState, limits: Limits, more_pages: Router<AppState>) -> R
             .merge(legal::notice::attach::patient())
             .merge(identity::admin::patient())
             .route("/export", post(legal::office::export::download))
+            .route("/export/progress", get(legal::office::export::progress))
             .route("/cases/letter", post(legal::office::letter::open))
             .route("/cases/{id}/files", post(legal::office::letter::attach))
             .route("/cases/{id}/exposure", get(legal::office::exposure::show)),

@@ -63,6 +63,7 @@ const SUBCOMMANDS: [(&str, &[&str]); 15] = [
             "attach",
             "matches",
             "exposure",
+            "wait",
             "certificate",
             "step",
             "approve",

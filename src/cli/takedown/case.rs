@@ -45,6 +45,8 @@ pub enum Command {
     Matches(ShowArguments),
     /// Show who read, received or used a case's content, and who has confirmed its deletion.
     Exposure(ShowArguments),
+    /// Follow an erasure until it ends; exits with 1 if anything listed is not erased.
+    Wait(ShowArguments),
     /// Download the certificate of a case's erasure or lasting quarantine.
     Certificate(matter::CertificateArguments),
     /// Move a case to its next state.
@@ -166,6 +168,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Open(arguments) => open(&arguments, output),
         Command::Attach(arguments) => matter::attach(&arguments, output),
         Command::Matches(arguments) => matter::matches(&arguments, output),
+        Command::Wait(arguments) => super::progress::wait(&arguments, output),
         Command::Exposure(arguments) => matter::exposure(&arguments, output),
         Command::Certificate(arguments) => matter::certificate(&arguments, output),
         Command::Step(arguments) => step(&arguments, output),
@@ -278,6 +281,9 @@ fn told(CaseShown { details, paused_deadlines, .. }: &CaseShown) -> String {
     }
     for (officer, decision) in approvals {
         line(format_args!("  approved by {officer}: {decision}"));
+    }
+    if details.case.state == CaseState::Remediating.as_str() {
+        line(format_args!("  follow the erasure with: attestry case wait {}", details.case.id));
     }
     if details.ordered > 0 {
         line(format_args!("  erased: {} of {} orders", details.erased, details.ordered));

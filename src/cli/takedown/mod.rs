@@ -10,6 +10,7 @@ mod messages;
 mod names;
 pub mod notice;
 pub mod own;
+mod progress;
 pub mod recipients;
 pub mod search;
 

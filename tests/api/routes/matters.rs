@@ -34,7 +34,9 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         "POST /api/v1/cases/{id}/files" | "POST /api/v1/cases/{id}/matches" => server
             .post(route[5..].replace("{id}", &world.matter(target).case.to_string()))
             .body("{}"),
-        "GET /api/v1/cases/{id}/exposure" | "GET /api/v1/cases/{id}/certificate" => {
+        "GET /api/v1/cases/{id}/exposure"
+        | "GET /api/v1/cases/{id}/progress"
+        | "GET /api/v1/cases/{id}/certificate" => {
             server.get(route[4..].replace("{id}", &world.matter(target).case.to_string()))
         }
         "POST /api/v1/packs" => {

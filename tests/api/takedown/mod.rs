@@ -26,6 +26,7 @@ mod routing;
 mod same;
 mod scope;
 mod search;
+mod sets;
 mod sides;
 mod unstated;
 

@@ -152,6 +152,9 @@ async fn a_letter_is_answered_in_six_pages_and_fourteen_clicks() {
         fs::read_dir(path("saved")).unwrap().map(|it| it.unwrap().path()).find(is_zip)
     });
 
+    browser.wait(
+        "document.querySelector('#package .export-progress:not([hidden]) progress')?.value === 1",
+    );
     let [pages, clicks] = ["pages", "clicks"]
         .map(|name| browser.run(&format!("return Number(localStorage.{name})")).as_u64().unwrap());
     println!("{pages} pages, {clicks} clicks");

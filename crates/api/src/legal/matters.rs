@@ -207,3 +207,22 @@ impl ExposureRow {
         .join(", ")
     }
 }
+
+/// How far the erasure of a case has come. Each number counts submissions.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct ErasureProgress {
+    /// Whether the case is in the state `remediating`.
+    pub is_running: bool,
+    /// Listed in the case, whole or with single files.
+    pub total: u64,
+    /// The order is logged.
+    pub ordered: u64,
+    /// The search for copies is done.
+    pub searched: u64,
+    /// The listed content is erased, by this case or by another.
+    pub erased: u64,
+    /// Kept by a legal hold.
+    pub held: u64,
+    /// The answering node could not read or delete these, and tries again every minute.
+    pub failed: Vec<Uuid>,
+}

@@ -25,6 +25,8 @@ use crate::{
 
 /// Most submissions for which the report has answers, clauses and a timeline.
 pub const DETAILED_MAX: usize = 25;
+/// Lists the submissions that a pack lacks because they cannot be read, one ID per line.
+pub const UNREADABLE: &str = "unreadable.txt";
 /// Most rows of a table in the report.
 const ROWS_MAX: usize = 1_000;
 const COLUMNS: [&str; 9] = [
@@ -67,6 +69,8 @@ pub struct Summary {
     statuses: BTreeMap<String, usize>,
     /// Submissions whose earlier versions are not in the pack.
     abridged: usize,
+    /// Submissions that are left out because they cannot be read.
+    unreadable: Vec<String>,
 }
 
 impl Summary {
@@ -80,7 +84,14 @@ impl Summary {
         let mut table =
             csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(marked);
         table.write_record(COLUMNS)?;
-        Ok(Self { table, count: 0, rows: Vec::new(), statuses: BTreeMap::new(), abridged: 0 })
+        Ok(Self {
+            table,
+            count: 0,
+            rows: Vec::new(),
+            statuses: BTreeMap::new(),
+            abridged: 0,
+            unreadable: Vec::new(),
+        })
     }
 
     /// Adds a submission.
@@ -103,6 +114,25 @@ impl Summary {
         Ok(())
     }
 
+    /// Notes a submission that is left out, because it cannot be read.
+    pub fn add_unreadable(&mut self, id: impl ToString) {
+        self.unreadable.push(id.to_string());
+    }
+
+    /// The content of [`UNREADABLE`], if the pack needs one.
+    #[must_use]
+    pub fn unreadable_list(&self) -> Option<String> {
+        (!self.unreadable.is_empty()).then(|| self.unreadable.join("\n") + "\n")
+    }
+
+    fn omitted_members(&self) -> Option<String> {
+        let (count, first) = (self.unreadable.len(), self.unreadable.chunks(10).next()?.join("\n"));
+        Some(format!(
+            "{count} of {} submissions could not be read, and this pack lacks them. {UNREADABLE} has the full list.\n{first}",
+            count + self.count
+        ))
+    }
+
     fn omitted_versions(&self) -> Option<String> {
         let count = self.abridged;
         (count > 0).then(|| format!("Not included: this pack has only the current version of {count} amended submission{}.", if count == 1 { "" } else { "s" }))
@@ -112,10 +142,14 @@ impl Summary {
     #[doc(hidden)]
     #[must_use]
     pub fn readme(&self, index: &CombinedIndex, about: &About) -> String {
-        let note = self.omitted_versions().map(|it| format!("Earlier versions: {it}\n\n{START}"));
+        let notes =
+            [("INCOMPLETE", self.omitted_members()), ("Earlier versions", self.omitted_versions())];
+        let notes = String::from_iter(
+            notes.into_iter().filter_map(|(label, note)| Some(format!("{label}: {}\n\n", note?))),
+        );
         readme(index, about, self.count).replacen(
             &format!("\n{START}"),
-            &format!("\n{}", note.as_deref().unwrap_or(START)),
+            &format!("\n{notes}{START}"),
             1,
         )
     }
@@ -161,6 +195,7 @@ impl Report {
         document.title("AUDIT PACK", name, &about.title);
         let mut facts = about.facts.clone();
         facts.push(("Submissions", summary.count.to_string()));
+        facts.extend(summary.omitted_members().map(|it| ("INCOMPLETE", it)));
         if !about.other.is_empty() {
             facts.push(("Other files", format!("{} in drafts and attachments", about.other.len())));
         }

@@ -118,6 +118,22 @@ impl Service {
         Arc::clone(&self.audit).send_combined_pack(pack)
     }
 
+    /// Lets the pack's officer ask for its [progress](Self::export_progress) under this ticket.
+    #[doc(hidden)]
+    pub fn watch_export(&self, pack: &CombinedPack, ticket: Uuid) {
+        self.audit.exports.watch(pack, ticket);
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub fn export_progress(
+        &self,
+        officer: &KeyRecord,
+        ticket: Uuid,
+    ) -> Option<super::export::ExportProgress> {
+        self.audit.exports.get(officer.key.thumbprint(), ticket)
+    }
+
     /// The person with this e-mail address in a legal officer's program, this key or this ID.
     ///
     /// # Errors

@@ -32,6 +32,9 @@ pub(crate) struct AuditService {
     legal: Opaque<Arc<LegalService>>,
     /// The disk of the data directory.
     pub(crate) disk: Slot<Disk>,
+    exports: export::Exports,
+    /// Held by the combined pack that prepares its members ahead.
+    reading_ahead: tokio::sync::Mutex<()>,
 }
 
 impl AuditService {
@@ -51,6 +54,8 @@ impl AuditService {
             releases: Opaque::new(Arc::clone(releases)),
             legal: Opaque::new(Arc::clone(legal)),
             disk: Slot::new(),
+            exports: export::Exports::new(),
+            reading_ahead: Default::default(),
         })
     }
 }

@@ -9,6 +9,7 @@ use attestry_proof::payload::{
     status::{Status, SubmissionStatus},
 };
 use attestry_store::ledger::{Effect, Precondition, SubmissionRecord};
+use attestry_store::sets::in_sets;
 use futures_util::future::join_all;
 use uuid::Uuid;
 
@@ -50,7 +51,7 @@ impl ClearanceService {
         let words = due.into_iter().map(|record| async move {
             left_for_later(record.id, self.publish_status(record.id).await);
         });
-        join_all(words).await;
+        in_sets(words).await;
         is_behind |= self.check_statuses().await.unwrap_or_else(|error| {
             setback::note("suspensions and recalls could not be checked", &error);
             false
@@ -70,7 +71,7 @@ impl ClearanceService {
             left_for_later(submission, published);
             failed
         });
-        let failed: BTreeSet<Uuid> = join_all(checks).await.into_iter().flatten().collect();
+        let failed: BTreeSet<Uuid> = in_sets(checks).await.into_iter().flatten().collect();
         let done = requests.iter().filter(|(_, submission)| !failed.contains(submission));
         let done: Vec<i64> = done.map(|(request, _)| *request).collect();
         if !done.is_empty() {

@@ -130,19 +130,6 @@ impl IntakeService {
         Ok(self.file_terms(files).await?.iter().map(|term| first_bits(term, 47)).collect())
     }
 
-    /// Keeps what recognizes edited copies of these files once they are erased from the submission, and returns it.
-    pub(crate) async fn ban_texts(
-        &self,
-        submission: Uuid,
-        files: &[(Hash, &Example)],
-    ) -> Result<Vec<TextBan>, ServiceError> {
-        let bans = self.text_bans(submission, files).await?;
-        if let Some(store) = self.duplicates().filter(|_| !bans.is_empty()) {
-            store.ban_texts(&bans).await?;
-        }
-        Ok(bans)
-    }
-
     /// What recognizes edited copies of these files.
     pub(crate) async fn text_bans(
         &self,

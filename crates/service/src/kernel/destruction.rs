@@ -37,13 +37,16 @@ impl Destroyer<'_> {
         self,
         orders: Vec<ErasureRecord>,
     ) -> Result<Vec<ErasureRecord>, ServiceError> {
-        let mut free = Vec::with_capacity(orders.len());
-        for order in orders {
-            if order.journalled || !self.is_held(order.target.submission).await? {
-                free.push(order);
-            }
-        }
-        Ok(free)
+        let is_free = |order: &ErasureRecord| {
+            let (id, is_final) = (order.target.submission, order.journalled);
+            async move { Ok::<_, ServiceError>(is_final || !self.is_held(id).await?) }
+        };
+        let free = attestry_store::sets::try_in_sets(orders.iter().map(is_free)).await?;
+        Ok(orders
+            .into_iter()
+            .zip(free)
+            .filter_map(|(order, is_free)| is_free.then_some(order))
+            .collect())
     }
 
     /// Destroys what journalled erasure orders name. Returns the submissions of which an object is left.

@@ -353,6 +353,9 @@ impl Kernel {
                     about.add(entry.index, entry.leaf_hash, issuer, payload);
                 }
             }
+            if entries.len() < CUSTODY_EVENTS_MAX as usize {
+                return Ok(about);
+            }
         }
     }
 }

@@ -6,7 +6,7 @@
 //! key-encryption keys are destroyed. Only then is it `erased`. Each step can be done again after a crash.
 
 use std::{
-    collections::{BTreeMap, BTreeSet, HashSet},
+    collections::{BTreeMap, HashSet},
     time::Duration,
 };
 
@@ -28,8 +28,8 @@ use attestry_store::{
     keyring::Epoch,
     ledger::{Effect, Precondition},
     legal::{ConcernedSubmission, ErasureCounts, ErasureRecord},
+    sets::{in_sets, try_in_sets},
 };
-use futures_util::future::join_all;
 use uuid::Uuid;
 
 use super::{LegalService, persons::ordered_with};
@@ -50,6 +50,13 @@ const STATEMENTS_AT_ONCE: usize = 512;
 /// Days after which no backup of the keyring or of the key-encryption keys may exist any more; see
 /// docs/operations/BACKUP.md.
 pub const KEY_BACKUPS_KEPT_DAYS: i64 = 35;
+
+/// An order that could not be carried out.
+pub(super) struct StuckOrder {
+    pub case: Uuid,
+    pub submission: Uuid,
+    retry_at: i64,
+}
 
 /// What a decision to erase rests on.
 #[derive(Clone, Copy, Debug)]
@@ -110,8 +117,9 @@ impl LegalService {
             let now = self.kernel.now();
             let (due, stuck): (Vec<_>, Vec<_>) = {
                 let retries = self.stuck_orders.lock();
-                let is_due =
-                    |it: &ErasureRecord| retries.get(&it.ordered).is_none_or(|at| *at <= now);
+                let is_due = |it: &ErasureRecord| {
+                    retries.get(&it.ordered).is_none_or(|it| it.retry_at <= now)
+                };
                 orders.into_iter().partition(is_due)
             };
             let mut due = self.kernel.destroyer().not_held(due).await?;
@@ -158,8 +166,18 @@ impl LegalService {
 
     async fn erase(&self, orders: &[ErasureRecord]) -> Result<u64, ServiceError> {
         self.journal(orders).await?;
-        let counts = self.count(orders).await?;
-        self.keep_out(orders).await?;
+        let (mut ready, mut counts, mut unreadable) = (Vec::new(), Vec::new(), Vec::new());
+        for (order, prepared) in
+            orders.iter().cloned().zip(Box::pin(self.prepare_erasures(orders)).await?)
+        {
+            counts.extend(prepared);
+            if prepared.is_some() { &mut ready } else { &mut unreadable }.push(order);
+        }
+        self.note_stuck(&unreadable, &unreadable.iter().map(|it| it.target.submission).collect());
+        let orders = &ready[..];
+        if orders.is_empty() {
+            return Ok(0);
+        }
         Box::pin(self.order_copies_in_drafts(orders)).await?;
         let journal = self.kernel.log.journal().records()?;
         let targets: Vec<&ConcernedSubmission> = orders.iter().map(|order| &order.target).collect();
@@ -180,14 +198,12 @@ impl LegalService {
         for page in erased.chunks(STATEMENTS_AT_ONCE) {
             let stated =
                 page.iter().map(|(order, counts)| self.state_erased(order, *counts, epoch));
-            for stated in join_all(stated).await {
-                stated?;
-            }
+            try_in_sets(stated).await?;
             let words = page.iter().map(|(order, _)| async move {
                 let submission = order.target.submission;
                 left_for_later(submission, self.clearance.publish_status(submission).await);
             });
-            join_all(words).await;
+            in_sets(words).await;
         }
         // Those statements blanked what the journal's records still needed: digests of single files.
         self.kernel.ledger.legal().settle().await?;
@@ -205,7 +221,14 @@ impl LegalService {
         let mut stuck = self.stuck_orders.lock();
         for order in orders {
             if left.contains(&order.target.submission) {
-                stuck.insert(order.ordered, self.kernel.now() + RETRY_AFTER_S);
+                stuck.insert(
+                    order.ordered,
+                    StuckOrder {
+                        case: order.case,
+                        submission: order.target.submission,
+                        retry_at: self.kernel.now() + RETRY_AFTER_S,
+                    },
+                );
             } else {
                 stuck.remove(&order.ordered);
             }
@@ -225,7 +248,9 @@ impl LegalService {
     async fn journal(&self, orders: &[ErasureRecord]) -> Result<(), ServiceError> {
         let (mut positions, mut records, mut released) =
             (Vec::<LeafIndex>::new(), Vec::new(), Vec::new());
-        for order in orders.iter().filter(|order| !order.journalled) {
+        let new = Vec::from_iter(orders.iter().filter(|order| !order.journalled));
+        let related = try_in_sets(new.iter().map(|order| self.records_about_keys(order))).await?;
+        for (order, related) in new.into_iter().zip(related) {
             let files = match &order.target.files {
                 Some(files) => Some(self.intake.file_fingerprints(files).await?),
                 None => None,
@@ -237,85 +262,12 @@ impl LegalService {
                 );
             }
             records.push(JournalRecord { submission, ordered, leaf: order.leaf, files });
-            records.extend(self.records_about_keys(order).await?);
+            records.extend(related);
             positions.push(ordered);
         }
         Safeguard::append_to(self.kernel.log.journal(), &released)?;
         self.kernel.log.journal().append(&records)?;
         Ok(self.kernel.ledger.legal().note_journalled(&positions).await?)
-    }
-
-    /// Counts what there is, once, so that the statement is right also after a crash in between.
-    async fn count(&self, orders: &[ErasureRecord]) -> Result<Vec<ErasureCounts>, ServiceError> {
-        let mut all = Vec::with_capacity(orders.len());
-        let mut new = Vec::new();
-        for page in orders.chunks(STATEMENTS_AT_ONCE) {
-            let counted = page.iter().map(async |order| match order.counted {
-                Some(counts) => Ok(counts),
-                None => self.count_one(&order.target).await,
-            });
-            for (order, counts) in page.iter().zip(join_all(counted).await) {
-                let counts = counts?;
-                if order.counted.is_none() {
-                    new.push((order.ordered, counts));
-                }
-                all.push(counts);
-            }
-        }
-        self.kernel.ledger.legal().note_counted(&new).await?;
-        Ok(all)
-    }
-
-    async fn count_one(&self, target: &ConcernedSubmission) -> Result<ErasureCounts, ServiceError> {
-        let submission = target.submission;
-        match &target.files {
-            None => {
-                let (files, objects) = self.kernel.vault.content_of(submission).await?;
-                let payloads = self.kernel.ledger.legal().payloads_under(&[submission]).await?;
-                // One key for each file, and the submission's own.
-                let keys = files.len() as u64 + 1;
-                let payloads = payloads.first().copied().unwrap_or_default();
-                Ok(ErasureCounts { keys, objects, payloads })
-            }
-            Some(files) => {
-                let stored = self.kernel.vault.stored(submission, files).await?.len() as u64;
-                Ok(ErasureCounts { keys: stored, objects: stored, payloads: 0 })
-            }
-        }
-    }
-
-    /// Keeps erased files from coming back: to their submission, in a new one, or in a release through a duplicate.
-    async fn keep_out(&self, orders: &[ErasureRecord]) -> Result<(), ServiceError> {
-        let mut objections = HashSet::new();
-        for case in orders.iter().map(|order| order.case).collect::<BTreeSet<Uuid>>() {
-            if self.clearance.is_objection(case).await? {
-                objections.insert(case);
-            }
-        }
-        let mut here = Vec::new();
-        for ConcernedSubmission { submission, files } in orders.iter().map(|order| &order.target) {
-            if let Some(files) = files {
-                here.extend(self.intake.fingerprints(Some(*submission), files).await?);
-            }
-        }
-        self.kernel.ledger.legal().refuse_files(&here).await?;
-        let mut flagged = BTreeSet::new();
-        for page in orders.chunks(STATEMENTS_AT_ONCE) {
-            // No one objected to the files of a draft or a person.
-            let banned = page
-                .iter()
-                .filter(|it| !is_own_id(it.target.submission))
-                .map(|it| self.clearance.ban_and_flag(it, objections.contains(&it.case)));
-            let mut journaled = Vec::new();
-            for banned in join_all(banned).await {
-                let (copies, records) = banned?;
-                flagged.extend(copies);
-                journaled.extend(records);
-            }
-            Safeguard::append_to(self.kernel.log.journal(), &journaled)?;
-        }
-        self.clearance.decide_again(Vec::from_iter(flagged)).await;
-        Ok(())
     }
 
     /// Refuses files that were erased from this submission while the rest of it stayed.

@@ -118,6 +118,8 @@ delegate! {
     #[doc(hidden)]
     async fn case_exposure(&'a self, officer: &'a KeyRecord, case: Uuid) -> Result<Vec<ExposureRow>, ServiceError>;
     #[doc(hidden)]
+    async fn erasure_progress(&'a self, officer: &'a KeyRecord, case: Uuid) -> Result<attestry_api::legal::matters::ErasureProgress, ServiceError>;
+    #[doc(hidden)]
     async fn holds_to_release(&'a self, officer: &'a KeyRecord, case: &'a CaseTold) -> Result<Vec<HoldTold>, ServiceError>;
     #[doc(hidden)]
     async fn files_to_choose(&'a self, officer: &'a KeyRecord, submission: Uuid, stated: &'a Stated) -> Result<Vec<(Hash, String)>, ServiceError>;

@@ -4,6 +4,7 @@ pub mod cases;
 pub mod custodians;
 mod drafts;
 pub mod erase;
+mod erasure_preparation;
 mod facade;
 pub mod holds;
 #[doc(hidden)]
@@ -41,7 +42,7 @@ pub(crate) struct LegalService {
     clearance: Opaque<Arc<ClearanceService>>,
     releases: Opaque<Arc<ReleasesService>>,
     /// Erasure orders that failed, and the Unix second of the next attempt.
-    stuck_orders: Mutex<HashMap<LeafIndex, i64>>,
+    stuck_orders: Mutex<HashMap<LeafIndex, erase::StuckOrder>>,
     /// Cases that failed to open on this node, and whose files could not be deleted yet.
     unopened_cases: Mutex<Vec<uuid::Uuid>>,
     /// Held while erasure orders are carried out, or one about a person is given.

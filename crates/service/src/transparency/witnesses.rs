@@ -295,9 +295,17 @@ impl TransparencyService {
         &self,
         mut snapshot: Snapshot,
     ) -> Result<Snapshot, ServiceError> {
-        let cosignatures = self.kernel.ledger.cosignatures().in_packs(snapshot.head.size).await?;
-        snapshot.note = with_lines(&snapshot.note, &cosignatures);
+        snapshot.note = self.note_for_packs(snapshot.head.size, &snapshot.note).await?;
         Ok(snapshot)
+    }
+
+    /// The same for a checkpoint alone.
+    pub(crate) async fn note_for_packs(
+        &self,
+        size: TreeSize,
+        note: &[u8],
+    ) -> Result<Vec<u8>, ServiceError> {
+        Ok(with_lines(note, &self.kernel.ledger.cosignatures().in_packs(size).await?))
     }
 }
 

@@ -10,15 +10,32 @@
 //! The PostgreSQL schema defines `iif`, `instr` and `hex`. Flags are integers on both engines, so a query compares them
 //! (`locked = 1`) and stores a condition with `iif(condition, 1, 0)`.
 
-use std::fmt::Write as _;
+use sqlx::{AssertSqlSafe, SqlSafeStr as _, SqlStr};
 
 fn is_word(character: char) -> bool {
     character.is_ascii_alphanumeric() || character == '_'
 }
 
+/// SQLite compiles a statement again for every run if its limit is a plain parameter.
+pub(super) fn for_sqlite(sql: SqlStr) -> SqlStr {
+    match sql.as_str().contains("LIMIT ?") {
+        true => AssertSqlSafe(sql.as_str().replace("LIMIT ?", "LIMIT 0 + ?")).into_sql_str(),
+        false => sql,
+    }
+}
+
 pub(super) fn for_postgres(sql: &str) -> String {
+    rewrite(sql, true, &mut |number| format!("${number}"))
+}
+
+/// Replaces each parameter, given its number, and removes comments.
+pub(super) fn with_parameters(sql: &str, mut replace: impl FnMut(usize) -> String) -> String {
+    rewrite(sql, false, &mut replace)
+}
+
+fn rewrite(sql: &str, is_for_postgres: bool, parameter: &mut dyn FnMut(usize) -> String) -> String {
     let mut rewritten = String::with_capacity(sql.len() + sql.len() / 2);
-    let (mut rest, mut highest) = (sql, 0_u32);
+    let (mut rest, mut highest) = (sql, 0_usize);
     while let Some(first) = rest.chars().next() {
         let after = &rest[first.len_utf8()..];
         rest = match first {
@@ -28,7 +45,7 @@ pub(super) fn for_postgres(sql: &str) -> String {
                 // Without digits, SQLite takes the next number after the highest so far.
                 let number = digits.parse().unwrap_or(highest + 1);
                 highest = highest.max(number);
-                let _infallible = write!(rewritten, "${number}");
+                rewritten += &parameter(number);
                 after_digits
             }
             '\'' => {
@@ -38,8 +55,10 @@ pub(super) fn for_postgres(sql: &str) -> String {
                 after
             }
             '-' if after.starts_with('-') => after.find('\n').map_or("", |end| &after[end..]),
-            '+' if after.starts_with(|it: char| it.is_ascii_alphabetic()) => after,
-            _ if is_word(first) => word(rest, &mut rewritten),
+            '+' if is_for_postgres && after.starts_with(|it: char| it.is_ascii_alphabetic()) => {
+                after
+            }
+            _ if is_for_postgres && is_word(first) => word(rest, &mut rewritten),
             _ => {
                 rewritten.push(first);
                 after

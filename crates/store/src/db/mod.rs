@@ -3,8 +3,10 @@
 //! The types mirror those of sqlx without being generic over the driver. [`dialect`] says how to write a shared query.
 
 mod dialect;
+mod merge;
 mod query;
 mod row;
+pub mod sets;
 mod value;
 
 use std::ops::{Deref, DerefMut};
@@ -36,6 +38,8 @@ pub(crate) enum Connection {
     Sqlite(PoolConnection<Sqlite>),
     SqliteTransaction(sqlx::Transaction<'static, Sqlite>),
     Postgres(session::Session),
+    /// For a member of a [set](sets), which holds no connection between its reads.
+    Any(Pool),
 }
 
 /// A connection taken from a pool. If it is in a transaction, dropping it rolls back.
@@ -44,6 +48,24 @@ pub(crate) struct Session(Connection);
 impl Pool {
     /// A connection for reading.
     pub(crate) async fn acquire(&self) -> Result<Session, sqlx::Error> {
+        match sets::Member::current() {
+            Some(_) => Ok(Session(Connection::Any(self.clone()))),
+            None => self.connection().await,
+        }
+    }
+
+    /// Whether both are handles of one pool.
+    fn is(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Sqlite(one), Self::Sqlite(other)) => {
+                std::ptr::eq(one.options(), other.options())
+            }
+            (Self::Postgres { pool: one, .. }, Self::Postgres { pool: other, .. }) => one.is(other),
+            _ => false,
+        }
+    }
+
+    async fn connection(&self) -> Result<Session, sqlx::Error> {
         Ok(Session(match self {
             Self::Sqlite(pool) => Connection::Sqlite(pool.acquire().await?),
             Self::Postgres { pool, .. } => Connection::Postgres(pool.acquire().await?),
@@ -88,7 +110,7 @@ impl Session {
     /// Commits the transaction, if there is one.
     pub(crate) async fn commit(self) -> Result<(), sqlx::Error> {
         let has_committed = match self.0 {
-            Connection::Sqlite(_) => false,
+            Connection::Sqlite(_) | Connection::Any(_) => false,
             Connection::SqliteTransaction(transaction) => {
                 transaction.commit().await.map(|()| true)?
             }

@@ -1,21 +1,27 @@
 //! A statement with its parameters, and how it is run.
 
+use std::sync::Arc;
+
 use futures_util::{FutureExt as _, future::BoxFuture};
 use sqlx::{AssertSqlSafe, Error, PgConnection, SqlSafeStr, SqlStr, SqliteConnection};
 
-use super::{Connection, FromRow, Pool, Row, Value, dialect, row::Column, value::Parameter};
+use super::{
+    Connection, FromRow, Pool, Row, Value, dialect, merge, row::Column, sets::Member,
+    value::Parameter,
+};
 
 /// A statement whose rows are read as `T`.
 #[must_use]
 pub(crate) struct Query<T = Row> {
-    statement: Statement,
+    pub(super) statement: Statement,
     read: fn(Row) -> Result<T, Error>,
 }
 
-struct Statement {
-    sql: SqlStr,
-    values: Vec<Value>,
-    is_cached: bool,
+#[derive(Clone)]
+pub(super) struct Statement {
+    pub sql: SqlStr,
+    pub values: Vec<Value>,
+    pub is_cached: bool,
 }
 
 /// A statement that yields whole rows.
@@ -57,7 +63,7 @@ impl<'c> From<&'c mut Connection> for Executor<'c> {
 /// What a statement produced.
 pub(crate) struct Outcome {
     affected: u64,
-    rows: Vec<Row>,
+    pub(super) rows: Vec<Row>,
 }
 
 impl Outcome {
@@ -66,8 +72,8 @@ impl Outcome {
     }
 }
 
-#[derive(Clone, Copy)]
-enum Wanted {
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Wanted {
     Count,
     FirstRow,
     AllRows,
@@ -118,6 +124,7 @@ impl<T: Send + 'static> Query<T> {
 /// The same steps for each driver, whose types have no common bound that is short to write.
 macro_rules! run_on {
     ($connection:ident, $sql:expr, $statement:ident, $wanted:ident, $text:expr) => {{
+        metrics::counter!("attestry_sql_statements_total").increment(1);
         let mut query = sqlx::query($sql).persistent($statement.is_cached);
         for value in $statement.values {
             query = match value {
@@ -131,32 +138,41 @@ macro_rules! run_on {
             Wanted::FirstRow => (0, Vec::from_iter(query.fetch_optional($connection).await?)),
             Wanted::AllRows => (0, query.fetch_all($connection).await?),
         };
-        Ok(Outcome { affected, rows: rows.into_iter().map(|row| Row(Box::new(row))).collect() })
+        Ok(Outcome { affected, rows: rows.into_iter().map(|row| Row(Arc::new(row))).collect() })
     }};
 }
 
 impl Statement {
     fn run(self, on: Executor<'_>, wanted: Wanted) -> Answer<'_, Outcome> {
-        metrics::counter!("attestry_sql_statements_total").increment(1);
-        async move {
-            match on {
-                Executor::Connection(connection) => self.on(connection, wanted).await,
-                Executor::Pool(pool) => {
-                    let mut session = match pool {
-                        Pool::Postgres { write_lock: Some(_), .. } => pool.begin().await?,
-                        _ => pool.acquire().await?,
-                    };
-                    let outcome = self.on(&mut session, wanted).await?;
-                    session.commit().await?;
-                    Ok(outcome)
-                }
+        let pool = match on {
+            Executor::Pool(pool) => pool,
+            Executor::Connection(connection) => return self.on(connection, wanted),
+        };
+        Box::pin(async move {
+            if let Some(member) = Member::current()
+                && merge::is_mergeable(&self, wanted)
+                && let Some(rows) = member.read(pool, self.clone(), wanted).await
+            {
+                return Ok(Outcome { affected: 0, rows });
             }
-        }
-        .boxed()
+            self.alone(pool, wanted).await
+        })
     }
 
-    fn on(self, connection: &mut Connection, wanted: Wanted) -> Answer<'_, Outcome> {
+    /// Runs it on a connection of the pool, without merging it with others.
+    pub(super) async fn alone(self, pool: &Pool, wanted: Wanted) -> Result<Outcome, Error> {
+        let mut session = match pool {
+            Pool::Postgres { write_lock: Some(_), .. } => pool.begin().await?,
+            _ => pool.connection().await?,
+        };
+        let outcome = self.on(&mut session, wanted).await?;
+        session.commit().await?;
+        Ok(outcome)
+    }
+
+    pub(super) fn on(self, connection: &mut Connection, wanted: Wanted) -> Answer<'_, Outcome> {
         match connection {
+            Connection::Any(pool) => self.run(Executor::Pool(pool), wanted),
             Connection::Sqlite(it) => self.on_sqlite(it, wanted).boxed(),
             Connection::SqliteTransaction(it) => self.on_sqlite(it, wanted).boxed(),
             Connection::Postgres(session) => async move {
@@ -173,7 +189,7 @@ impl Statement {
         connection: &mut SqliteConnection,
         wanted: Wanted,
     ) -> Result<Outcome, Error> {
-        run_on!(connection, self.sql, self, wanted, std::convert::identity)
+        run_on!(connection, dialect::for_sqlite(self.sql), self, wanted, std::convert::identity)
     }
 
     async fn on_postgres(

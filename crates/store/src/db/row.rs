@@ -1,6 +1,6 @@
 //! Rows, and the types that columns are read as.
 
-use std::ops::Deref;
+use std::{ops::Deref, sync::Arc};
 
 use sqlx::{
     ColumnIndex, Error, Row as DriverRow, TypeInfo as _, ValueRef as _, postgres::PgRow,
@@ -8,7 +8,8 @@ use sqlx::{
 };
 
 /// A row from either engine.
-pub(crate) struct Row(pub(super) Box<dyn Columns>);
+#[derive(Clone)]
+pub(crate) struct Row(pub(super) Arc<dyn Columns>);
 
 impl Deref for Row {
     type Target = dyn Columns;

@@ -26,6 +26,9 @@ pub trait Scope: Send + Sync {
     /// The newest entry that opened or moved any case.
     fn last_case_step(&self) -> Answer<'_, Option<LeafIndex>>;
 
+    /// How many submissions a case lists; and of those, how many are ordered, searched for copies, erased, and kept by a hold.
+    fn erasure_stages(&self, case: Uuid) -> Answer<'_, [u64; 5]>;
+
     /// The submissions that are flagged for having a copy of claimed content.
     fn disputed(&self) -> Answer<'_, Vec<Uuid>>;
 

@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// A step that has run never changes. Each later SQLite step needs one here.
-const STEPS: [(&str, &str); 17] = [
+const STEPS: [(&str, &str); 18] = [
     ("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql")),
     ("0002_key_tree", include_str!("../../migrations/postgres/0002_key_tree.sql")),
     ("0003_nodes", include_str!("../../migrations/postgres/0003_nodes.sql")),
@@ -30,6 +30,7 @@ const STEPS: [(&str, &str); 17] = [
     ("0015_lost_releases", include_str!("../../migrations/postgres/0015_lost_releases.sql")),
     ("0016_named_party", include_str!("../../migrations/postgres/0016_named_party.sql")),
     ("0017_decisions", include_str!("../../migrations/postgres/0017_decisions.sql")),
+    ("0018_ban_order", include_str!("../../migrations/postgres/0018_ban_order.sql")),
 ];
 
 /// Also tells Attestry's schema from another program's.

@@ -63,6 +63,10 @@ impl Connections {
         })
     }
 
+    pub(crate) fn is(&self, other: &Self) -> bool {
+        std::ptr::eq(self.pool.options(), other.pool.options())
+    }
+
     pub(crate) async fn close(&self) {
         self.pool.close().await;
     }

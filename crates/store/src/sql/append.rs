@@ -277,6 +277,46 @@ pub(super) fn row_groups<T>(rows: &[T]) -> impl Iterator<Item = &[T]> {
     rows.chunks(ROWS_MAX)
 }
 
+/// As [`row_groups`], for lookups. Groups repeat keys up to one of a few sizes, so that their statements can be merged.
+pub(super) fn key_groups<T: Copy>(keys: &[T]) -> Vec<Vec<T>> {
+    let padded = |group: &[T]| {
+        let size = [1, 8, 24].into_iter().find(|it| group.len() <= *it).unwrap_or(ROWS_MAX);
+        group.iter().copied().cycle().take(size).collect()
+    };
+    row_groups(keys).map(padded).collect()
+}
+
+/// Runs a statement that reads these rows from the table `given`, which has these columns.
+pub(crate) async fn with_rows<T>(
+    connection: &mut Connection,
+    columns: &str,
+    sql: &str,
+    rows: &[T],
+    bind: impl Fn(Query, &T) -> Query,
+) -> Result<(), sqlx::Error> {
+    for group in row_groups(rows) {
+        let sql = format!(
+            "WITH given ({columns}) AS (VALUES {}) {sql}",
+            placeholders(columns.split(',').count(), group.len())
+        );
+        let query = group.iter().fold(db::query(sqlx::AssertSqlSafe(sql)), &bind);
+        query.execute(&mut *connection).await?;
+    }
+    Ok(())
+}
+
+/// Runs statements that read these IDs from the column `item` of the table `given`.
+pub(super) async fn with_ids(
+    connection: &mut Connection,
+    statements: &[&str],
+    ids: &[uuid::Uuid],
+) -> Result<(), sqlx::Error> {
+    for sql in statements {
+        with_rows(connection, "item", sql, ids, |query, id| query.bind(&id.as_bytes()[..])).await?;
+    }
+    Ok(())
+}
+
 /// `(?,?),(?,?)`: `rows` tuples of `columns`.
 pub(crate) fn placeholders(columns: usize, rows: usize) -> String {
     let tuple = format!("({})", vec!["?"; columns].join(","));

@@ -73,17 +73,6 @@ pub(super) fn update(index: LeafIndex, effect: &Effect) -> Option<Query> {
             purposes.map_or(Event::Withdrawn, |it| Event::Narrowed(it.bits())),
             &[],
         ),
-        Effect::Published { submission, word } => {
-            let query = db::query(
-                "UPDATE submissions SET published = ?, published_purposes = ? WHERE id = ?",
-            );
-            Some(
-                query
-                    .bind(word.status.as_str())
-                    .bind(word.purposes.bits())
-                    .bind(submission.as_bytes().to_vec()),
-            )
-        }
         _ => None,
     }
 }

@@ -53,15 +53,20 @@ pub(super) async fn apply(
     // Owners' statements wait to be written together, until something comes that must follow them:
     // what was said last about a submission is what counts.
     let mut said: Vec<Said<'_>> = Vec::new();
+    let mut bulk = super::bulk_effects::BulkEffects::default();
     for (index, candidate) in placed {
         said.extend(Said::by(candidate, *index));
         for effect in &candidate.effects {
-            if changes_submissions(effect) {
+            if changes_submissions(effect) && !said.is_empty() {
+                bulk.write(connection).await?;
                 note_owners(connection, &std::mem::take(&mut said)).await?;
             }
-            apply_one(connection, (*index, candidate.leaf_hash), effect).await?;
+            if !bulk.take(connection, (*index, candidate.leaf_hash), effect).await? {
+                apply_one(connection, (*index, candidate.leaf_hash), effect).await?;
+            }
         }
     }
+    bulk.write(connection).await?;
     note_owners(connection, &said).await
 }
 
@@ -212,14 +217,15 @@ async fn apply_one(
         Effect::HandOver { from, to } => return hand_over(connection, index, *from, *to).await,
         // With the owner's statements, above.
         Effect::Attested { .. } => None,
+        // In `BulkEffects`.
+        Effect::Published { .. } | Effect::OrderErasure { .. } | Effect::Erased { .. } => None,
         Effect::Cleared { .. } => {
             releases::note_clearance(connection, leaf, effect).await?;
             changes::update(index, effect)
         }
-        Effect::Reviewed { .. }
-        | Effect::Scanned { .. }
-        | Effect::Published { .. }
-        | Effect::Withdraw { .. } => changes::update(index, effect),
+        Effect::Reviewed { .. } | Effect::Scanned { .. } | Effect::Withdraw { .. } => {
+            changes::update(index, effect)
+        }
         Effect::Release { release } => {
             return releases::publish(connection, (index, leaf), *release).await;
         }
@@ -229,9 +235,9 @@ async fn apply_one(
         | Effect::ReleaseHold(_)
         | Effect::OpenCase { .. }
         | Effect::MoveCase { .. }
-        | Effect::ApproveCase { .. }
-        | Effect::OrderErasure { .. }
-        | Effect::Erased { .. } => return legal::apply(connection, (index, leaf), effect).await,
+        | Effect::ApproveCase { .. } => {
+            return legal::apply(connection, (index, leaf), effect).await;
+        }
         Effect::Custodian(change) => return custodians::apply(connection, index, change).await,
         Effect::SetRetention { program, days, at } => {
             return retention::set(connection, program, *days, *at).await;

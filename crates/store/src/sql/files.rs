@@ -242,20 +242,14 @@ impl SqlFiles {
 
     async fn delete_subjects(&self, subjects: &[Uuid]) -> Result<(), FilesError> {
         const STATEMENTS: [&str; 3] = [
-            "DELETE FROM parts WHERE object IN (SELECT object FROM files WHERE subject = ?1 \
-             UNION SELECT object FROM uploads WHERE subject = ?1)",
-            "DELETE FROM uploads WHERE subject = ?1",
-            "DELETE FROM files WHERE subject = ?1",
+            "DELETE FROM parts WHERE object IN (SELECT object FROM given CROSS JOIN files ON subject = item
+             UNION SELECT object FROM given CROSS JOIN uploads ON subject = item)",
+            "DELETE FROM uploads WHERE subject IN (SELECT item FROM given)",
+            "DELETE FROM files WHERE subject IN (SELECT item FROM given)",
         ];
         let mut transaction = self.writer.begin().await?;
-        for subject in subjects {
-            for statement in STATEMENTS {
-                let query = db::query(statement).bind(&subject.as_bytes()[..]);
-                query.execute(&mut *transaction).await?;
-            }
-        }
-        transaction.commit().await?;
-        Ok(())
+        super::append::with_ids(&mut transaction, &STATEMENTS, subjects).await?;
+        Ok(transaction.commit().await?)
     }
 }
 

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use super::append::placeholders;
+use super::append::{distinct, placeholders, with_ids};
 use crate::{
     db::{self, Connection, Pool, Row},
     files::ObjectId,
@@ -23,6 +23,8 @@ use crate::{
 /// Rows per INSERT: where throughput stops growing.
 const ROWS_PER_INSERT: usize = 256;
 
+/// Keys destroyed in one transaction. New submissions, holds and withdrawals wait for it.
+const DESTROYED_AT_ONCE: usize = 1024;
 /// Values in one IN list, well below SQLite's limit on parameters.
 const VALUES_PER_QUERY: usize = 8192;
 
@@ -98,7 +100,7 @@ impl SqlKeyring {
         keys: &[WrappedObjectKey],
     ) -> Result<(), KeyringError> {
         let mut transaction = self.writer.begin().await?;
-        self.mark_leaf_dirty(&mut transaction, wrapping.subject).await?;
+        self.mark_leaves_dirty(&mut transaction, &[wrapping.subject]).await?;
         let replaced = db::query(sqlx::AssertSqlSafe(format!(
             "INSERT INTO {0} (subject, epoch, wrapped) VALUES (?, ?, ?) \
              ON CONFLICT (subject) DO UPDATE SET epoch = excluded.epoch, wrapped = excluded.wrapped, leaf = NULL \
@@ -150,43 +152,37 @@ impl SqlKeyring {
     }
 
     async fn destroy_submissions(&self, subjects: &[Uuid]) -> Result<(), KeyringError> {
-        let mut transaction = self.writer.begin().await?;
-        for subject in subjects {
-            self.mark_leaf_dirty(&mut transaction, *subject).await?;
-            db::query(sqlx::AssertSqlSafe(format!(
-                "INSERT INTO {} (subject) VALUES (?) \
-                 ON CONFLICT (subject) DO UPDATE SET epoch = NULL, wrapped = NULL, leaf = NULL",
-                self.table
-            )))
-            .bind(&subject.as_bytes()[..])
-            .execute(&mut *transaction)
-            .await?;
-            // Object keys are listed by submission, which the id of a files key does not name.
-            if self.table == FILES_KEYS {
-                continue;
-            }
-            db::query("DELETE FROM object_keys WHERE subject = ?")
-                .bind(&subject.as_bytes()[..])
-                .execute(&mut *transaction)
-                .await?;
+        let destroy = format!(
+            "INSERT INTO {} (subject) SELECT item FROM given WHERE TRUE
+             ON CONFLICT (subject) DO UPDATE SET epoch = NULL, wrapped = NULL, leaf = NULL",
+            self.table
+        );
+        let mut statements = vec![destroy.as_str()];
+        // Object keys are listed by submission, which the id of a files key does not name.
+        if self.table != FILES_KEYS {
+            statements.push("DELETE FROM object_keys WHERE subject IN (SELECT item FROM given)");
         }
-        transaction.commit().await?;
+        for some in subjects.chunks(DESTROYED_AT_ONCE) {
+            let mut transaction = self.writer.begin().await?;
+            self.mark_leaves_dirty(&mut transaction, some).await?;
+            with_ids(&mut transaction, &statements, &distinct(some)).await?;
+            transaction.commit().await?;
+        }
         self.empty_log().await
     }
 
     /// Old copies of a key stay recoverable until its leaf has a new key.
-    async fn mark_leaf_dirty(
+    async fn mark_leaves_dirty(
         &self,
         connection: &mut Connection,
-        subject: Uuid,
+        subjects: &[Uuid],
     ) -> Result<(), KeyringError> {
-        let update = db::query(sqlx::AssertSqlSafe(format!(
-            "UPDATE key_nodes SET dirty = 1
-             WHERE level = 0 AND dirty = 0 AND number = (SELECT leaf FROM {} WHERE subject = ?)",
+        let sql = format!(
+            "UPDATE key_nodes SET dirty = 1 WHERE level = 0 AND dirty = 0
+             AND number IN (SELECT leaf FROM given CROSS JOIN {} ON subject = item)",
             self.table
-        )));
-        update.bind(&subject.as_bytes()[..]).execute(connection).await?;
-        Ok(())
+        );
+        Ok(with_ids(connection, &[&sql], subjects).await?)
     }
 
     /// Every lesser checkpoint leaves old page images, and the keys in them, in the log file.

@@ -2,6 +2,7 @@
 
 pub(crate) mod append;
 pub(crate) mod audit;
+mod bulk_effects;
 mod changes;
 mod clearance;
 mod confidential;

@@ -15,7 +15,7 @@ use attestry_proof::{
 };
 use uuid::Uuid;
 
-use super::append::{placeholders, row_groups};
+use super::append::{key_groups, placeholders};
 use crate::{
     db::{self, Connection},
     ledger::{
@@ -193,7 +193,7 @@ pub(super) async fn committed_at(
     indices: &[LeafIndex],
 ) -> Result<Vec<Option<i64>>, StoreError> {
     let mut times = HashMap::with_capacity(indices.len());
-    for group in row_groups(indices) {
+    for group in key_groups(indices) {
         let sql = format!(
             "WITH asked (leaf_index) AS (VALUES {})
              SELECT leaf_index, (SELECT committed_at FROM batches WHERE size > leaf_index ORDER BY size LIMIT 1)
@@ -214,7 +214,7 @@ pub(super) async fn payloads(
     indices: &[LeafIndex],
 ) -> Result<Vec<Option<PayloadRecord>>, StoreError> {
     let mut found = HashMap::with_capacity(indices.len());
-    for group in row_groups(indices) {
+    for group in key_groups(indices) {
         let sql = format!(
             "SELECT leaf_index, digest, sealed, body, sealed_under FROM payloads WHERE leaf_index IN {}",
             placeholders(group.len(), 1)

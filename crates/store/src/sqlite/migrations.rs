@@ -64,6 +64,7 @@ pub(crate) fn ledger() -> Migrator {
         "0044_lost_releases",
         "0045_named_party",
         "0046_decisions",
+        "0047_ban_order",
     )
 }
 

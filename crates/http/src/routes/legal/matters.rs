@@ -4,8 +4,8 @@ use attestry_api::{
     legal::{
         cases::CaseOpenedInfo,
         matters::{
-            DOCUMENT_BYTES_MAX, DocumentInfo, DocumentMatches, DocumentRole, ExposureRow,
-            LetterRequest,
+            DOCUMENT_BYTES_MAX, DocumentInfo, DocumentMatches, DocumentRole, ErasureProgress,
+            ExposureRow, LetterRequest,
         },
     },
     problem::Problem,
@@ -43,6 +43,7 @@ pub(crate) fn patient() -> OpenApiRouter<AppState> {
         .routes(routes!(attach))
         .routes(routes!(find))
         .routes(routes!(exposure))
+        .routes(routes!(progress))
         .routes(routes!(certificate))
 }
 
@@ -164,6 +165,25 @@ async fn exposure(
     caller: Caller,
 ) -> Result<Json<Vec<ExposureRow>>, Problem> {
     Ok(Json(app.service.case_exposure(&caller.key, case_id(&id)?).await?))
+}
+
+/// Show how far the erasure of a case has come (legal officers).
+#[utoipa::path(
+    get, path = "/api/v1/cases/{id}/progress", operation_id = "show_erasure_progress", tag = "Takedown",
+    params(("id" = Uuid, Path, description = "Case")),
+    responses(
+        (status = 200, body = ErasureProgress, description = "Submissions at each stage"),
+        (status = 404, body = Problem, description = "Case not found or not visible to the caller"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+    ),
+    security(("request-token" = []))
+)]
+async fn progress(
+    State(app): App,
+    Path(id): Path<String>,
+    caller: Caller,
+) -> Result<Json<ErasureProgress>, Problem> {
+    Ok(Json(app.service.erasure_progress(&caller.key, case_id(&id)?).await?))
 }
 
 /// Download the certificate of a case's erasure or lasting quarantine (legal officers).

@@ -5,6 +5,7 @@
 //! [`parse_bundle`] handle the entries themselves. Nothing here fetches or stores.
 
 mod bundle;
+mod nodes;
 mod path;
 mod set;
 
@@ -12,6 +13,8 @@ pub use bundle::{
     BundleError, EntryBundleId, MAX_BUNDLE_BYTES, MAX_BUNDLE_ENTRY_BYTES, bundles_of,
     encode_bundle, parse_bundle,
 };
+#[doc(hidden)]
+pub use nodes::TileNodes;
 pub use path::{MAX_TILE_PATH_BYTES, TilePathError};
 pub use set::{TileError, TileSet, consistency_tiles, inclusion_tiles, range_tiles, root_tiles};
 

@@ -215,15 +215,15 @@ fn tiles_for(plan: &[Subtree], size: TreeSize) -> Vec<TileId> {
 }
 
 /// Where the hashes of a perfect subtree stand: a part of one tile.
-struct Slot {
-    level: u8,
-    index: u64,
-    from: usize,
-    to: usize,
+pub(super) struct Slot {
+    pub level: u8,
+    pub index: u64,
+    pub from: usize,
+    pub to: usize,
 }
 
 impl Slot {
-    fn of(perfect: Subtree) -> Self {
+    pub(super) fn of(perfect: Subtree) -> Self {
         let height = perfect.count().trailing_zeros();
         let level = height / 8;
         let first = perfect.from >> (8 * level);
@@ -233,7 +233,7 @@ impl Slot {
     }
 
     /// The tile as a tree of `size` leaves has it. A slot of that tree always lies in one.
-    fn tile(&self, size: TreeSize) -> TileId {
+    pub(super) fn tile(&self, size: TreeSize) -> TileId {
         let narrowest = TileId { level: self.level, index: self.index, width: self.to as u16 };
         TileId::at(size, self.level, self.index).unwrap_or(narrowest)
     }

@@ -1,6 +1,10 @@
 //! What a pack is made of, read from the stores.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry},
+    num::NonZeroUsize,
+    sync::Arc,
+};
 
 use attestry_export::{Dossier, TimeStamp, shows_file_lists, shows_payload};
 use attestry_log::Snapshot;
@@ -22,16 +26,18 @@ use attestry_proof::{
     size::{LeafIndex, TreeSize},
 };
 use attestry_store::{
-    identity::people::PolicyRecord, ledger::EntryRecord, transparency::timestamps::TimestampRecord,
+    identity::people::PolicyRecord, ledger::EntryRecord, sets::regroup,
+    transparency::timestamps::TimestampRecord,
 };
 use attestry_vault::VaultError;
+use lru::LruCache;
 use uuid::Uuid;
 
-use super::{PackContent, PackRequest, ServiceError};
+use super::{PackContent, PackRequest, ServiceError, people::Downloads};
 use crate::{
     audit::{AuditService, custody::logged_at},
     intake::manifests::ListsTurn,
-    kernel::statements::EVENTS_PER_QUESTION,
+    kernel::{statements::EVENTS_PER_QUESTION, sync::Mutex},
     transparency::timestamps::time_bound,
 };
 
@@ -39,13 +45,20 @@ use crate::{
 const DIGESTS_PER_QUESTION: usize = 8192;
 /// Most files that go along: half of what a pack may name.
 const NATIVES_MAX: usize = MAX_PACK_FILES / 2;
+/// Keys whose history one export keeps.
+const KEYS_CACHED: NonZeroUsize = NonZeroUsize::new(1024).unwrap();
+/// About what a statement takes with its proofs, without its payload.
+const STATEMENT_BYTES: usize = 3 << 10;
 
 /// An entry that goes into the pack, with its payload if that is there and shown.
+#[derive(Clone)]
 struct Gathered {
     entry: EntryRecord,
     statement: SignedStatement,
     payload: Result<(Vec<u8>, Payload), PayloadState>,
     logged_at: Timestamp,
+    /// With receipt, proof and key, if several packs share it.
+    transparent: Option<Vec<u8>>,
 }
 
 impl Gathered {
@@ -73,7 +86,14 @@ pub(super) struct Gathering {
     /// The takedown rules at that size, for a reader from whom some cases are withheld.
     rules: Option<Rules>,
     /// The policy bundles that were read, by digest.
-    bundles: HashMap<Hash, Vec<PolicyFile>>,
+    bundles: tokio::sync::Mutex<HashMap<Hash, PolicyFiles>>,
+    /// The policy versions, in log order.
+    versions: Vec<PolicyRecord>,
+    /// Genesis, successions and policy statements, which every pack has.
+    common: Found,
+    /// The history of each key, and of the keys before it.
+    keys: Mutex<LruCache<Thumbprint, Arc<Found>>>,
+    pub(super) downloads: Downloads,
 }
 
 impl Gathering {
@@ -92,10 +112,8 @@ pub(super) struct OwnEvidence {
     pub(super) events: Vec<(CustodyEvent, Thumbprint)>,
 }
 
-/// A policy file: its path in a pack's directory of policies, its bytes and their hash.
-type PolicyFile = (String, Vec<u8>, Hash);
-/// Policy files by path.
-type PolicyFiles = BTreeMap<String, (Vec<u8>, Hash)>;
+/// Policy files with their hashes, by path in a pack's directory of policies.
+pub(super) type PolicyFiles = BTreeMap<Arc<str>, (Arc<[u8]>, Hash)>;
 
 impl AuditService {
     pub(super) async fn begin_gathering(
@@ -107,17 +125,29 @@ impl AuditService {
         let (size, log) = (snapshot.head.size, &self.kernel.log);
         // What authorities and witnesses sign from now on is for packs of later positions.
         self.kernel.ledger.timestamps().settle_packs(size).await?;
+        let snapshot = self.transparency.cosigned_for_packs(snapshot).await?;
+        let mut versions = self.kernel.ledger.people().policies(u32::MAX).await?;
+        versions.retain(|version| version.index.0 < size.0);
+        versions.sort_by_key(|version| version.index);
+        let (mut indices, mut common) = (self.kernel.introductions(size), Found::new());
+        indices.extend(versions.iter().map(|version| version.index));
+        self.add_public(&indices, &mut common).await?;
+        self.prove(&mut common, &snapshot).await?;
         Ok(Gathering {
             request,
             format: format.unwrap_or(self.kernel.format().await?),
-            snapshot: self.transparency.cosigned_for_packs(snapshot).await?,
+            snapshot,
+            versions,
+            common,
+            keys: Mutex::new(LruCache::new(KEYS_CACHED)),
+            downloads: Downloads::default(),
             origin: log.lineage().origin_at(log.origin(), size.0).to_owned(),
             as_of: self.logged_at(LeafIndex(size.0.saturating_sub(1))).await?,
             rules: match request.reader.is_shown_all() {
                 true => None,
                 false => self.kernel.takedown_rules_at(size).await?,
             },
-            bundles: HashMap::new(),
+            bundles: Default::default(),
             only_case: None,
         })
     }
@@ -127,18 +157,18 @@ impl AuditService {
         &self,
         matter: Option<Uuid>,
         keys: &[Thumbprint],
-        Gathering { request, snapshot, .. }: &Gathering,
+        gathering @ Gathering { request, snapshot, .. }: &Gathering,
     ) -> Result<OwnEvidence, ServiceError> {
         let (size, mut found, mut events) = (snapshot.head.size, Found::new(), Vec::new());
         if let Some(id) = matter {
-            self.add_about(id, (size, *request), &mut found).await?;
+            self.add_about(id, (size, *request, usize::MAX), &mut found).await?;
             let all: Vec<u64> = found.keys().copied().collect();
             let signers = found.values().map(|it| it.statement.header().issuer);
             events.extend(custody_of(id, size, &all, &found).events.into_iter().zip(signers));
         }
-        self.add_keys(size, keys, &mut found).await?;
+        self.add_keys(gathering, keys, &mut found).await?;
         self.add_public(&self.kernel.introductions(size), &mut found).await?;
-        let statements = self.transparent(&found, snapshot).await?.into_iter();
+        let statements = self.transparent(&mut found, snapshot).await?.into_iter();
         let mut files: BTreeMap<_, _> =
             statements.map(|(at, bytes)| (statement_path(at), bytes)).collect();
         for (bytes, _) in found.into_values().filter_map(|it| it.payload.ok()) {
@@ -150,33 +180,54 @@ impl AuditService {
     pub(super) async fn gather(
         &self,
         submission: Uuid,
-        gathering: &mut Gathering,
+        gathering: &Gathering,
+    ) -> Result<PackContent, ServiceError> {
+        let mut content = Box::pin(self.gather_within(submission, gathering, usize::MAX)).await?;
+        content.dossier.policies = content
+            .policies
+            .iter()
+            .map(|(path, (bytes, _))| (path.to_string(), bytes.to_vec()))
+            .collect();
+        Ok(content)
+    }
+
+    /// Leaves the policy files out of the dossier, and gives up once the evidence exceeds `bytes_max`.
+    pub(super) async fn gather_within(
+        &self,
+        submission: Uuid,
+        gathering: &Gathering,
+        bytes_max: usize,
     ) -> Result<PackContent, ServiceError> {
         let is_production = gathering.is_production();
-        let Gathering { request, format, snapshot, origin, as_of, rules, bundles, only_case } =
+        let Gathering { request, format, snapshot, origin, as_of, rules, only_case, .. } =
             gathering;
         let (request, size) = (*request, snapshot.head.size);
         let mut found = Found::new();
-        self.add_about(submission, (size, request), &mut found).await?;
+        self.add_about(submission, (size, request, bytes_max), &mut found).await?;
         let Some(first) = found.keys().next().copied() else {
             return Err(ServiceError::NoSuchPosition { size });
         };
-        self.add_matters(submission, (size, request, first), rules.as_ref(), &mut found).await?;
+        regroup().await;
+        self.add_matters(submission, (size, request, first, bytes_max), rules.as_ref(), &mut found)
+            .await?;
         if let Some(case) = *only_case {
             found.retain(|_, it| {
                 [submission, case].map(Subject::Submission).contains(&it.statement.header().subject)
             });
         }
         let events: Vec<u64> = found.keys().copied().collect();
-        self.add_keys(size, &[], &mut found).await?;
-        let policies = self.add_policies(&events, (size, bundles), &mut found).await?;
-        self.add_public(&self.kernel.introductions(size), &mut found).await?;
-
-        let first_size = self.kernel.log.size_with(LeafIndex(first)).await?;
-        let earlier = self.kernel.log.snapshot(first_size).await?;
-        let earlier = earlier.ok_or(ServiceError::NoSuchPosition { size: first_size })?;
-        let earlier = self.transparency.cosigned_for_packs(earlier).await?;
-        let (openings, turn) = self.file_lists(submission, request, *format, &found).await?;
+        regroup().await;
+        self.add_keys(gathering, &[], &mut found).await?;
+        found.extend(gathering.common.clone());
+        let policies = self.policy_files(&events, gathering, &found).await?;
+        regroup().await;
+        let (first_size, earlier, consistency) =
+            self.kernel.log.first_checkpoint(LeafIndex(first), snapshot).await?;
+        regroup().await;
+        let earlier = self.transparency.note_for_packs(first_size, &earlier).await?;
+        let (openings, turn) =
+            self.file_lists(submission, request, *format, (&found, bytes_max)).await?;
+        regroup().await;
         let index = PackIndex {
             schema: PACK_SCHEMA.to_owned(),
             origin: origin.clone(),
@@ -190,8 +241,8 @@ impl AuditService {
             files: Vec::new(),
         };
         let custody = custody_of(submission, size, &events, &found);
-        let statements = self.transparent(&found, snapshot).await?;
-        let digests = policies.iter().map(|(path, (_, digest))| (path.clone(), *digest));
+        let statements = self.transparent(&mut found, snapshot).await?;
+        let digests = policies.iter().map(|(path, (_, digest))| (path.to_string(), *digest));
         let mut evidence = Evidence { policies: digests.collect(), ..Evidence::default() };
         let mut payloads = BTreeMap::new();
         for (at, it) in found {
@@ -202,19 +253,21 @@ impl AuditService {
             }
         }
         evidence.manifests = openings.iter().map(|(manifest, _)| manifest.clone()).collect();
+        regroup().await;
         let dossier = Dossier {
             index,
             as_of: *as_of,
-            checkpoints: [snapshot.note.clone(), earlier.note],
-            consistency: self.kernel.log.consistency(first_size, size).await?,
+            checkpoints: [snapshot.note.clone(), earlier],
+            consistency,
             timestamps: self.timestamps(&events, size).await?,
             statements,
             payloads,
             openings,
-            policies: policies.into_iter().map(|(path, (bytes, _))| (path, bytes)).collect(),
+            policies: BTreeMap::new(),
             evidence,
             custody,
         };
+        regroup().await;
         let mut records = Vec::new();
         if request.reader.is_shown_all() || request.reader == Reader::Contractor {
             for (entry, payload) in self.kernel.records_about(submission, size).await? {
@@ -235,14 +288,14 @@ impl AuditService {
             }
         }
         let is_production = is_production && dossier.index.natives;
-        Ok(PackContent { dossier, records, is_production, turn })
+        Ok(PackContent { dossier, records, policies, is_production, turn })
     }
 
     /// Adds every statement about the holds on a submission, and the cases that concern it.
     async fn add_matters(
         &self,
         submission: Uuid,
-        (size, request, first): (TreeSize, PackRequest, u64),
+        (size, request, first, bytes_max): (TreeSize, PackRequest, u64, usize),
         rules: Option<&Rules>,
         found: &mut Found,
     ) -> Result<(), ServiceError> {
@@ -257,7 +310,7 @@ impl AuditService {
             let record = self.kernel.ledger.legal().hold(hold).await?;
             let released = record.and_then(|hold| hold.released);
             if released.is_none_or(|released| released.0 > first) {
-                self.add_about(hold, (size, request), found).await?;
+                self.add_about(hold, (size, request, bytes_max), found).await?;
             }
         }
         // The record of a match is logged just before the hold lists the submission.
@@ -268,8 +321,9 @@ impl AuditService {
             _ => None,
         };
         for hold in found.values().filter_map(matched).collect::<BTreeSet<Uuid>>() {
-            self.add_about(hold, (size, request), found).await?;
+            self.add_about(hold, (size, request, bytes_max), found).await?;
         }
+        regroup().await;
         // A case is here as far as it had the submission in its list by then, and as the rules of then
         // have it: whatever became of that later, the same position has the same pack.
         let reads_all = matches!(request.reader, Reader::Legal | Reader::Auditor);
@@ -282,7 +336,7 @@ impl AuditService {
                 }
             }
             let until = span.until.map_or(size, |until| TreeSize(until.0 + 1));
-            self.add_about(span.case, (until, request), found).await?;
+            self.add_about(span.case, (until, request, bytes_max), found).await?;
         }
         Ok(())
     }
@@ -291,7 +345,7 @@ impl AuditService {
     async fn add_about(
         &self,
         id: Uuid,
-        (size, request): (TreeSize, PackRequest),
+        (size, request, bytes_max): (TreeSize, PackRequest, usize),
         found: &mut Found,
     ) -> Result<(), ServiceError> {
         let mut from = LeafIndex(0);
@@ -301,9 +355,11 @@ impl AuditService {
                 self.kernel.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
             let Some(last) = entries.last() else { return Ok(()) };
             from = LeafIndex(last.index.0 + 1);
+            let is_last = entries.len() < CUSTODY_EVENTS_MAX as usize;
             let entries: Vec<EntryRecord> =
                 entries.into_iter().filter(|entry| entry.index.0 < size.0).collect();
             for page in entries.chunks(EVENTS_PER_QUESTION) {
+                require_room(found, entries.len() * STATEMENT_BYTES, bytes_max)?;
                 let indices: Vec<LeafIndex> = page.iter().map(|entry| entry.index).collect();
                 let payloads = self.kernel.payloads_of(id, &indices).await?;
                 let times = self.kernel.ledger.committed_at(&indices).await?;
@@ -320,6 +376,9 @@ impl AuditService {
                     };
                     add((entry.clone(), logged_at(time)?), payload, found)?;
                 }
+            }
+            if is_last {
+                return Ok(());
             }
         }
     }
@@ -352,14 +411,37 @@ impl AuditService {
     /// before it: so it can be told in which roles.
     async fn add_keys(
         &self,
-        size: TreeSize,
+        gathering: &Gathering,
         also: &[Thumbprint],
         found: &mut Found,
     ) -> Result<(), ServiceError> {
-        let mut due: BTreeSet<Thumbprint> =
+        let mut keys: BTreeSet<Thumbprint> =
             found.values().map(|it| it.statement.header().issuer).collect();
-        due.extend(found.values().filter_map(Gathered::received_by));
-        due.extend(also);
+        keys.extend(found.values().filter_map(Gathered::received_by));
+        keys.extend(also);
+        for key in keys {
+            let cached = gathering.keys.lock().get(&key).cloned();
+            let history = match cached {
+                Some(history) => history,
+                None => {
+                    let mut history = Found::new();
+                    self.add_key_history(key, gathering.snapshot.head.size, &mut history).await?;
+                    self.prove(&mut history, &gathering.snapshot).await?;
+                    Arc::clone(gathering.keys.lock().get_or_insert(key, || Arc::new(history)))
+                }
+            };
+            found.extend(Found::clone(&history));
+        }
+        Ok(())
+    }
+
+    async fn add_key_history(
+        &self,
+        key: Thumbprint,
+        size: TreeSize,
+        found: &mut Found,
+    ) -> Result<(), ServiceError> {
+        let mut due = BTreeSet::from([key]);
         let mut done = BTreeSet::from_iter(self.kernel.service_keys());
         while let Some(key) = due.pop_first() {
             if !done.insert(key) {
@@ -390,20 +472,16 @@ impl AuditService {
         Ok(())
     }
 
-    /// Adds the bundles that were in force at these events, and their files.
-    async fn add_policies(
+    /// The files of the bundles that were in force at these events.
+    async fn policy_files(
         &self,
         events: &[u64],
-        (size, bundles): (TreeSize, &mut HashMap<Hash, Vec<PolicyFile>>),
-        found: &mut Found,
+        Gathering { versions, bundles, .. }: &Gathering,
+        found: &Found,
     ) -> Result<PolicyFiles, ServiceError> {
-        let mut versions = self.kernel.ledger.people().policies(u32::MAX).await?;
-        versions.retain(|version| version.index.0 < size.0);
-        versions.sort_by_key(|version| version.index);
-        let statements: Vec<LeafIndex> = versions.iter().map(|version| version.index).collect();
-        self.add_public(&statements, found).await?;
+        let bundles = &mut *bundles.lock().await;
         let mut files = PolicyFiles::new();
-        for version in in_force(&versions, events) {
+        for version in in_force(versions, events) {
             self.add_bundle(version, bundles, &mut files).await?;
         }
         // A text may be signed for a while after another one came into force.
@@ -421,7 +499,7 @@ impl AuditService {
     async fn add_bundle(
         &self,
         version: &PolicyRecord,
-        bundles: &mut HashMap<Hash, Vec<PolicyFile>>,
+        bundles: &mut HashMap<Hash, PolicyFiles>,
         files: &mut PolicyFiles,
     ) -> Result<(), ServiceError> {
         let bundle = match bundles.entry(version.digest) {
@@ -431,12 +509,12 @@ impl AuditService {
                 let archived = self.kernel.archived_policies(version.digest).await?;
                 let file = |(path, bytes): (String, Vec<u8>)| {
                     let digest = Hash::of(&bytes);
-                    (format!("{}/{path}", version.digest), bytes, digest)
+                    (format!("{}/{path}", version.digest).into(), (bytes.into(), digest))
                 };
                 new.insert(archived.into_iter().flatten().map(file).collect())
             }
         };
-        files.extend(bundle.iter().cloned().map(|(path, bytes, digest)| (path, (bytes, digest))));
+        files.extend(bundle.clone());
         Ok(())
     }
 
@@ -462,7 +540,7 @@ impl AuditService {
         submission: Uuid,
         request: PackRequest,
         format: FormatVersion,
-        found: &Found,
+        (found, bytes_max): (&Found, usize),
     ) -> Result<(Vec<(Manifest, Vec<u8>)>, ListsTurn), ServiceError> {
         let mut lists = Vec::new();
         if !shows_file_lists(request.reader) {
@@ -487,15 +565,16 @@ impl AuditService {
                 commitments.extend(all.iter().filter(|it| *it != newest));
             }
         }
-        let turn = self
-            .intake
-            .lists
-            .to_send(self.intake.bytes_of_lists(submission, &commitments).await?, false)
-            .await?;
-        for commitment in &commitments {
-            let record = self.kernel.ledger.manifest(submission, *commitment).await?;
-            let Some(record) = record else { continue };
-            let file = self.kernel.vault.open_file(submission, record.openings, None).await?;
+        let (records, mut files) = (self.kernel.ledger.manifests_of(submission).await?, Vec::new());
+        for commitment in commitments {
+            if let Some(record) = records.iter().find(|it| it.commitment == commitment) {
+                files.push(self.kernel.vault.open_file(submission, record.openings, None).await?);
+            }
+        }
+        let bytes: u64 = files.iter().map(|it| it.size).sum();
+        require_room(found, bytes as usize, bytes_max)?;
+        let turn = self.intake.lists.to_send(bytes, false).await?;
+        for file in files {
             let bytes = file.into_bytes().await.map_err(VaultError::from)?;
             let manifest = Manifest::parse_openings(&bytes)
                 .map_err(|error| ServiceError::Openings { reason: error.to_string() })?;
@@ -533,17 +612,21 @@ impl AuditService {
     /// Every statement with receipt, proof and key.
     async fn transparent(
         &self,
-        found: &Found,
+        found: &mut Found,
         snapshot: &Snapshot,
     ) -> Result<BTreeMap<u64, Vec<u8>>, ServiceError> {
-        let mut statements = BTreeMap::new();
-        for (at, it) in found {
-            statements.insert(
-                *at,
-                self.releases.transparent_entry(&it.entry, snapshot, None, true).await?,
-            );
+        self.prove(found, snapshot).await?;
+        Ok(found.iter_mut().filter_map(|(at, it)| Some((*at, it.transparent.take()?))).collect())
+    }
+
+    async fn prove(&self, found: &mut Found, snapshot: &Snapshot) -> Result<(), ServiceError> {
+        for it in found.values_mut() {
+            if it.transparent.is_none() {
+                it.transparent =
+                    Some(self.releases.transparent_entry(&it.entry, snapshot, None, true).await?);
+            }
         }
-        Ok(statements)
+        Ok(())
     }
 }
 
@@ -553,8 +636,30 @@ fn add(
     found: &mut Found,
 ) -> Result<(), ServiceError> {
     let statement = SignedStatement::parse_entry(&entry.entry)?;
-    found.insert(entry.index.0, Gathered { entry, statement, payload, logged_at });
+    found.insert(
+        entry.index.0,
+        Gathered { entry, statement, payload, logged_at, transparent: None },
+    );
     Ok(())
+}
+
+fn require_room(found: &Found, more: usize, limit: usize) -> Result<(), ServiceError> {
+    if limit == usize::MAX {
+        return Ok(());
+    }
+    let bytes = more
+        + found
+            .values()
+            .map(|it| STATEMENT_BYTES + it.payload.as_ref().map_or(0, |(bytes, _)| bytes.len()))
+            .sum::<usize>();
+    match bytes > limit {
+        true => Err(ServiceError::TooLarge {
+            what: "the evidence",
+            found: bytes as u64,
+            limit: limit as u64,
+        }),
+        false => Ok(()),
+    }
 }
 
 /// The versions in force when these events came; both in ascending order.

@@ -2,13 +2,16 @@
 
 mod combined;
 mod gather;
+mod members;
 mod natives;
 mod other;
 mod own;
 mod package;
 mod people;
+mod progress;
 mod scope;
 mod stream;
+mod writer;
 
 use attestry_export::Dossier;
 use attestry_proof::{
@@ -26,9 +29,10 @@ use attestry_proof::{
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
-#[doc(hidden)]
-pub use self::package::PackageRequest;
+pub(super) use self::progress::Exports;
 pub use self::{combined::CombinedPack, scope::PackScope};
+#[doc(hidden)]
+pub use self::{package::PackageRequest, progress::ExportProgress};
 use super::AuditService;
 use crate::{
     ServiceError,
@@ -66,6 +70,7 @@ pub struct PackContent {
     dossier: Dossier,
     /// Typed records about the submission: path and transparent statement.
     records: Vec<(String, Vec<u8>)>,
+    policies: gather::PolicyFiles,
     is_production: bool,
     turn: ListsTurn,
 }
@@ -109,8 +114,8 @@ impl AuditService {
         let stated =
             Stated { note: Some(request.note("pack", stated.note.as_ref())?), ..stated.clone() };
         self.kernel.open_sealed(caller, Action::ExportContent, submission, opened, &stated).await?;
-        let mut gathering = self.begin_gathering(request, format, snapshot).await?;
-        let mut gathered = self.gather(submission, &mut gathering).await?;
+        let gathering = self.begin_gathering(request, format, snapshot).await?;
+        let mut gathered = self.gather(submission, &gathering).await?;
         gathered.dossier.check().map_err(|fault| ServiceError::PackIncomplete { fault })?;
         Ok(gathered)
     }

@@ -18,6 +18,8 @@ use attestry_proof::{
     },
 };
 use attestry_scrub::Transcript;
+use attestry_store::sets::try_in_sets;
+use attestry_vault::VaultError;
 use attestry_worker::{InMemory, Lane};
 use futures_util::StreamExt as _;
 use md5::{Digest as _, Md5};
@@ -25,6 +27,7 @@ use tokio::runtime::Handle;
 use uuid::Uuid;
 
 use crate::{
+    ServiceError,
     audit::AuditService,
     intake::{
         reader::{Reader, attempted},
@@ -37,6 +40,8 @@ const TEXTS_MAX: usize = MAX_PACK_FILES / 4;
 
 /// Most bytes of one submission that are kept in memory, because its versions mostly share their files.
 const RECENT_BYTES_MAX: u64 = 16 << 20;
+/// Most bytes of one submission that are checked before any is sent, while the client waits.
+const CHECKED_BYTES_MAX: u64 = 1 << 30;
 /// Larger files cost more to copy than to open.
 const SMALL_BYTES_MAX: u64 = 256 << 10;
 
@@ -57,6 +62,8 @@ pub(super) struct Natives<'a> {
     /// For each file that was read, whether it has text.
     texts: BTreeMap<Hash, bool>,
     recent: Recent,
+    /// What [`Self::read_ahead`] kept.
+    ahead: BTreeMap<(Uuid, Hash), Vec<u8>>,
 }
 
 impl<'a> Natives<'a> {
@@ -67,11 +74,48 @@ impl<'a> Natives<'a> {
     ) -> io::Result<Self> {
         let reader = is_production.then(|| service.intake.text_reader(Lane::Background));
         let reader = reader.transpose().map_err(io::Error::other)?;
-        Ok(Self { service, runtime, reader, texts: BTreeMap::new(), recent: Recent::default() })
+        Ok(Self {
+            service,
+            runtime,
+            reader,
+            texts: BTreeMap::new(),
+            recent: Recent::default(),
+            ahead: BTreeMap::new(),
+        })
     }
 
     pub(super) fn has_text(&self, file: Hash) -> bool {
         self.texts.get(&file) == Some(&true)
+    }
+
+    /// Checks that a member's files can be read, because a file cannot be taken out of a stream again.
+    pub(super) fn read_ahead(&mut self, id: Uuid, natives: &[Native]) -> Result<(), ServiceError> {
+        let (vault, mut total) = (&self.service.kernel.vault, 0);
+        let (mut kept, mut others) = (Vec::new(), Vec::new());
+        for (size, file) in
+            std::collections::BTreeSet::from_iter(natives.iter().map(|it| (it.size, it.sha256)))
+        {
+            total += size;
+            match total <= RECENT_BYTES_MAX {
+                true => kept.push(file),
+                false => others.push((file, (total > CHECKED_BYTES_MAX).then_some(0..1))),
+            }
+        }
+        let read = |file| async move {
+            Ok::<_, VaultError>((
+                (id, file),
+                vault.open_file(id, file, None).await?.into_bytes().await?,
+            ))
+        };
+        self.ahead =
+            BTreeMap::from_iter(self.runtime.block_on(try_in_sets(kept.into_iter().map(read)))?);
+        for (file, range) in others {
+            let mut pieces = self.runtime.block_on(vault.open_file(id, file, range))?.into_stream();
+            while let Some(piece) = self.runtime.block_on(pieces.next()) {
+                piece.map_err(VaultError::from)?;
+            }
+        }
+        Ok(())
     }
 
     /// Copies a file that is stored under `id`; returns its MD5.
@@ -90,8 +134,13 @@ impl<'a> Natives<'a> {
         }
         let is_kept = native.size <= SMALL_BYTES_MAX && self.recent.bytes < RECENT_BYTES_MAX;
         let Self { service, runtime, .. } = *self;
-        let opened = runtime.block_on(service.kernel.vault.open_file(id, native.sha256, None));
-        let mut pieces = Box::pin(opened.map_err(io::Error::other)?.into_stream());
+        let mut pieces = match self.ahead.remove(&(id, native.sha256)) {
+            Some(bytes) => futures_util::stream::iter([Ok(bytes.into())]).boxed(),
+            None => runtime
+                .block_on(service.kernel.vault.open_file(id, native.sha256, None))
+                .map_err(io::Error::other)?
+                .into_stream(),
+        };
         let mut file = pack.open(&native.path, native.size)?;
         let is_new = native.size <= FILE_BYTES_MAX
             && self.texts.len() < TEXTS_MAX

@@ -1,6 +1,6 @@
 //! Names, enrollments, recipients and questions for the report of a pack. A legal officer gets all names, and a contractor their own; others get none.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
 
 use attestry_export::{
     Dossier,
@@ -9,10 +9,8 @@ use attestry_export::{
         custodian_keys,
     },
 };
-use attestry_platform::limits::CUSTODY_EVENTS_MAX;
 use attestry_policy::questions::Further;
 use attestry_proof::{
-    cose::Subject,
     key::Thumbprint,
     pack::{KeyChange, Reader},
     payload::{
@@ -23,12 +21,12 @@ use attestry_proof::{
     },
     size::LeafIndex,
 };
+use attestry_store::sets::regroup;
 use uuid::Uuid;
 
 use crate::{
     ServiceError,
     audit::AuditService,
-    kernel::statements::EVENTS_PER_QUESTION,
     registration::{
         envelopes::DEFAULT_LOCALE,
         interview::{questions::Interview, recall::replies_of, wording::Wording},
@@ -40,6 +38,10 @@ use crate::{
 const RELEASES_MAX: u32 = 1000;
 /// How long after an e-mail was delivered that may be recorded, in seconds.
 const RECORDING_DELAY_S: i64 = 60;
+
+/// The downloads of each release that was looked up, in log order.
+pub(super) type Downloads =
+    tokio::sync::Mutex<BTreeMap<Uuid, Vec<(LeafIndex, Thumbprint, Timestamp)>>>;
 
 impl AuditService {
     pub(super) async fn people_of(&self, dossier: &Dossier) -> Result<People, ServiceError> {
@@ -73,7 +75,7 @@ impl AuditService {
             questions,
             appointments,
             recorded_decisions,
-            ..self.parties_of(dossier).await?
+            ..self.parties_of(dossier, &Downloads::default()).await?
         })
     }
 
@@ -100,7 +102,11 @@ impl AuditService {
     }
 
     /// As [`Self::people_of`] without the questions, which a row of a table does not need.
-    pub(super) async fn parties_of(&self, dossier: &Dossier) -> Result<People, ServiceError> {
+    pub(super) async fn parties_of(
+        &self,
+        dossier: &Dossier,
+        known: &Downloads,
+    ) -> Result<People, ServiceError> {
         let (submission, reader) = (dossier.index.subject.0, dossier.index.reader);
         let mut people = People::default();
         let mut keys = BTreeSet::new();
@@ -116,12 +122,13 @@ impl AuditService {
             }
             for release in listed {
                 let downloads = self
-                    .first_downloads(release.id, dossier.index.size, |at| {
+                    .first_downloads(known, release.id, dossier.index.size, |at| {
                         availability.delivers(release.purpose, at)
                     })
                     .await?;
                 keys.extend(downloads.iter().map(|(key, _)| *key));
                 let downloads = downloads.into_iter().map(|(key, at)| (key.to_string(), at));
+                regroup().await;
                 let before = submission.as_u128().checked_sub(1).map(Uuid::from_u128);
                 let members = self.kernel.ledger.releases().release_members(release.id, before, 1);
                 let member = members.await?.pop().map(|it| it.member);
@@ -136,6 +143,7 @@ impl AuditService {
             }
             people.releases = Some(releases);
         }
+        regroup().await;
         if !matches!(reader, Reader::Consumer | Reader::Public) {
             for change in attesting_keys(dossier) {
                 let found = self.enrollment_of(dossier, &change).await?;
@@ -168,6 +176,7 @@ impl AuditService {
             _ => keys.clear(),
         }
         keys.retain(|key| self.kernel.log.service_key(*key).is_none());
+        regroup().await;
         people.holders = self.holders(keys).await?;
         Ok(people)
     }
@@ -229,7 +238,10 @@ impl AuditService {
     ) -> Result<BTreeMap<String, Holder>, ServiceError> {
         let mut holders = BTreeMap::new();
         for key in keys {
-            let Some(record) = self.kernel.ledger.key(key).await? else { continue };
+            let record = match self.kernel.key(key).await {
+                Err(ServiceError::UnknownKey { .. }) => continue,
+                record => record?,
+            };
             let holder = match record.person {
                 None => Holder::Unidentified,
                 Some(person) => match self.identity.profile(person).await? {
@@ -273,32 +285,35 @@ impl AuditService {
     /// Each key that downloaded a release within the first `size` entries, with the time of its first download that counts.
     pub(super) async fn first_downloads(
         &self,
+        known: &Downloads,
         release: Uuid,
         size: u64,
         counts: impl Fn(LeafIndex) -> bool,
     ) -> Result<Vec<(Thumbprint, Timestamp)>, ServiceError> {
-        let (mut downloads, mut seen, mut from) = (Vec::new(), BTreeSet::new(), LeafIndex(0));
-        loop {
-            let subject = Subject::Submission(release);
-            let entries =
-                self.kernel.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
-            let indices = entries.iter().map(|entry| entry.index).filter(|index| index.0 < size);
-            let mut indices: Vec<LeafIndex> = indices.collect();
-            let Some(last) = indices.last() else { return Ok(downloads) };
-            from = LeafIndex(last.0 + 1);
-            indices.retain(|index| counts(*index));
-            for page in indices.chunks(EVENTS_PER_QUESTION) {
-                let payloads = self.kernel.payloads_of(release, page).await?;
-                for (bytes, sealed) in payloads.into_iter().flatten() {
-                    let Payload::Access(said) = Payload::parse(&bytes, sealed)? else { continue };
-                    let said = said.body();
-                    let is_download = said.act == AccessAct::Download
-                        && matches!(said.object, AccessObject::Release(_));
-                    if is_download && seen.insert(said.by.0) {
-                        downloads.push((said.by.0, said.accessed_at));
-                    }
-                }
+        let mut known = known.lock().await;
+        let all = match known.entry(release) {
+            Entry::Occupied(all) => all.into_mut(),
+            Entry::Vacant(new) => {
+                let mut all = Vec::new();
+                self.kernel
+                    .visit_payloads(release, |entry, payload, _| {
+                        if let Payload::Access(said) = &payload
+                            && let said = said.body()
+                            && said.act == AccessAct::Download
+                            && matches!(said.object, AccessObject::Release(_))
+                        {
+                            all.push((entry.index, said.by.0, said.accessed_at));
+                        }
+                    })
+                    .await?;
+                new.insert(all)
             }
-        }
+        };
+        let mut seen = BTreeSet::new();
+        Ok(all
+            .iter()
+            .filter(|(at, by, _)| at.0 < size && counts(*at) && seen.insert(*by))
+            .map(|(_, by, time)| (*by, *time))
+            .collect())
     }
 }

@@ -11,6 +11,7 @@ use attestry_proof::{
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
+use super::people::Downloads;
 use crate::{
     ServiceError,
     audit::AuditService,
@@ -154,8 +155,9 @@ impl AuditService {
             let own = self.kernel.ledger.submissions_of(*key, LeafIndex(u64::MAX), FETCH).await?;
             submissions.extend(own.iter().map(|record| record.id));
         }
+        let known = Downloads::default();
         for submission in &submissions {
-            self.add_recipients(*submission, &mut person).await?;
+            self.add_recipients(&known, *submission, &mut person).await?;
         }
         let title = if person.name.is_empty() { "No name on record" } else { &person.name };
         let about = About { title: title.to_owned(), person: Some(person), ..About::default() };
@@ -163,7 +165,12 @@ impl AuditService {
     }
 
     /// Recipients are named by their e-mail domain, which identifies the organization and not its staff.
-    async fn add_recipients(&self, submission: Uuid, to: &mut Person) -> Result<(), ServiceError> {
+    async fn add_recipients(
+        &self,
+        known: &Downloads,
+        submission: Uuid,
+        to: &mut Person,
+    ) -> Result<(), ServiceError> {
         let copies = self.kernel.ledger.recipients().with_copies(submission, u32::MAX).await?;
         let mut availability = crate::releases::availability::Availability::default();
         if !copies.is_empty() {
@@ -177,7 +184,7 @@ impl AuditService {
             let (availability, release) = (&availability, &release);
             let has_download = |was_delivered: bool| async move {
                 let counts = |at| availability.delivers(release.purpose, at) == was_delivered;
-                for (by, _) in self.first_downloads(release.id, u64::MAX, counts).await? {
+                for (by, _) in self.first_downloads(known, release.id, u64::MAX, counts).await? {
                     if self.identity.latest_key(by).await?.key.thumbprint() == key {
                         return Ok::<_, ServiceError>(true);
                     }

@@ -34,7 +34,7 @@ impl AuditService {
 
     fn write_pack(
         &self,
-        PackContent { mut dossier, records, is_production, turn: _turn }: PackContent,
+        PackContent { mut dossier, records, is_production, turn: _turn, .. }: PackContent,
         sink: impl Write,
         runtime: &Handle,
     ) -> io::Result<()> {

@@ -16,6 +16,7 @@ use attestry_proof::{
 use attestry_store::{
     clearance::duplicates::{FlaggedFile, TextBan},
     legal::{ConcernedSubmission, ErasureRecord},
+    sets::regroup,
 };
 use uuid::Uuid;
 
@@ -58,34 +59,45 @@ struct Erased<'a> {
     examined: &'a [Examined],
 }
 
+/// What has to be written before an order is carried out.
+#[derive(Default)]
+pub(crate) struct Consequences {
+    /// The files to ban.
+    pub fingerprints: Vec<Hash>,
+    pub texts: Vec<TextBan>,
+    /// Their copies in other submissions.
+    pub flags: Vec<FlaggedFile>,
+    pub records: Vec<Safeguard>,
+}
+
 impl ClearanceService {
-    /// Bans what an order is about to erase and flags other submissions that have it. Returns those, and the records
-    /// to journal before the erasure. The order must not have been carried out: the files are read to tell which count.
-    pub(crate) async fn ban_and_flag(
+    /// Finds what to ban and to flag. The order must not have been carried out: the files are read to tell which count.
+    /// The orders of one round share `indexed`, so that the index is completed once.
+    pub(crate) async fn consequences_of(
         &self,
         order: &ErasureRecord,
         is_objection: bool,
-    ) -> Result<(Vec<Uuid>, Vec<Safeguard>), ServiceError> {
+        indexed: &tokio::sync::OnceCell<()>,
+    ) -> Result<Consequences, ServiceError> {
         let bannable = if is_objection { self.bannable(&order.target).await? } else { Vec::new() };
         let fingerprints = self.intake.file_fingerprints(&bannable).await?;
-        let Some(store) = self.intake.duplicates() else {
-            self.kernel.ledger.legal().refuse_files(&fingerprints).await?;
-            return Ok(Default::default());
-        };
-        if !fingerprints.is_empty() {
-            store.ban(order.case, &fingerprints).await?;
+        if self.intake.duplicates().is_none() {
+            return Ok(Consequences { fingerprints, ..Consequences::default() });
         }
+        regroup().await;
         let reach = Reach::of_erasure(is_objection);
         let (contents, files) = self.files_to_compare((&order.target, &bannable), reach).await?;
         let id = order.target.submission;
         if !files.is_empty() {
             // A copy that is indexed later would stay cleared.
-            self.intake.complete_texts().await?;
+            indexed.get_or_try_init(|| self.intake.complete_texts()).await?;
         }
+        regroup().await;
         let examined = self.examine((id, &contents), &files, reach).await?;
         let banned = examined.iter().filter(|it| bannable.binary_search(&it.file).is_ok());
         let banned: Vec<_> = banned.map(|it| (it.file, &it.text)).collect();
-        let texts = self.intake.ban_texts(id, &banned).await?;
+        let texts = self.intake.text_bans(id, &banned).await?;
+        regroup().await;
         let (other, since) = (Some(id), LeafIndex(order.ordered.0 + 1));
         let erased = Erased { contents: &contents, bannable: &bannable, examined: &examined };
         let copies = self.copies_of(&order.target, is_objection, erased).await?.into_iter();
@@ -93,9 +105,10 @@ impl ClearanceService {
         let flagged = |(submission, sha256)| FlaggedFile { submission, sha256, flag, other, since };
         let flags: Vec<FlaggedFile> = copies.map(flagged).collect();
         let holders = BTreeSet::from_iter(flags.iter().map(|it| it.submission));
-        let records =
-            self.ban_records((order.case, id, None), &fingerprints, texts, &holders).await?;
-        Ok((self.intake.flag(flags).await?, records))
+        let records = self
+            .ban_records((order.case, id, None), &fingerprints, texts.clone(), &holders)
+            .await?;
+        Ok(Consequences { fingerprints, texts, flags, records })
     }
 
     /// The journal records that recognize banned or claimed files, because a restore may lose the files themselves.
@@ -143,6 +156,7 @@ impl ClearanceService {
                 let mut files =
                     BTreeSet::from_iter(self.kernel.vault.content_of(submission).await?.0);
                 let mut request = BTreeSet::new();
+                regroup().await;
                 for stored in self.kernel.ledger.manifests_of(submission).await? {
                     let Some(list) = self.list_if_stored(submission, stored.openings).await? else {
                         continue;
@@ -156,6 +170,7 @@ impl ClearanceService {
                         }
                     }
                 }
+                regroup().await;
                 for file in request {
                     if self.is_template(submission, file).await? {
                         files.remove(&file);
@@ -205,6 +220,7 @@ impl ClearanceService {
         reach: Reach,
     ) -> Result<(Contents, Vec<Hash>), ServiceError> {
         let contents = self.contents_of(target.submission).await?;
+        regroup().await;
         let mut sizes = contents.work.clone();
         sizes.extend(
             contents.request.iter().filter(|(file, _)| bannable.binary_search(file).is_ok()),

@@ -6,6 +6,7 @@ use std::{
 };
 
 use attestry_proof::{hash::Hash, payload::flags::Flag, size::LeafIndex};
+use attestry_store::sets::{SET_SIZE, in_sets};
 use attestry_store::{
     clearance::duplicates::FlaggedFile,
     legal::{ConcernedSubmission, scope::Claim},
@@ -55,10 +56,19 @@ impl ClearanceService {
             self.intake.complete_texts().await?;
         }
         let (started, mut done, mut records) = (Instant::now(), Vec::new(), Vec::new());
-        for claim in new.into_iter().take_while(|_| started.elapsed() < ROUND) {
-            match self.copies_of_claimed(claim, &mut records).await {
-                Ok(copies) => done.extend(self.compare_again(copies).await.then_some(claim)),
-                Err(error) => left_for_later(claim.submission, Err(error)),
+        for some in new.chunks(2 * SET_SIZE) {
+            let found = in_sets(some.iter().map(|claim| self.copies_of_claimed(*claim))).await;
+            for (claim, found) in some.iter().zip(found) {
+                match found {
+                    Ok((copies, own)) => {
+                        records.extend(own);
+                        done.extend(self.compare_again(copies).await.then_some(*claim));
+                    }
+                    Err(error) => left_for_later(claim.submission, Err(error)),
+                }
+            }
+            if started.elapsed() >= ROUND {
+                break;
             }
         }
         Safeguard::append_to(self.kernel.log.journal(), &records)?;
@@ -70,17 +80,18 @@ impl ClearanceService {
     async fn copies_of_claimed(
         &self,
         claim: Claim,
-        records: &mut Vec<Safeguard>,
-    ) -> Result<BTreeSet<Uuid>, ServiceError> {
-        let Some(target) = self.target_of(claim).await? else { return Ok(BTreeSet::new()) };
+    ) -> Result<(BTreeSet<Uuid>, Vec<Safeguard>), ServiceError> {
+        let mut records = Vec::new();
+        let Some(target) = self.target_of(claim).await? else { return Ok(Default::default()) };
         let at =
             self.kernel.ledger.committed_at(&[claim.since]).await?.pop().flatten().unwrap_or(0)
                 / 1000;
-        let new = (self.kernel.now() - at < JOURNALED_WITHIN_S).then_some((claim.case, records));
+        let new =
+            (self.kernel.now() - at < JOURNALED_WITHIN_S).then_some((claim.case, &mut records));
         match self.find_copies(&target, true, new).await {
             // Its erasure has flagged the copies.
-            Err(_) if self.is_destroyed(claim.submission).await? => Ok(BTreeSet::new()),
-            copies => Ok(copies?.into_iter().map(|(copy, _)| copy).collect()),
+            Err(_) if self.is_destroyed(claim.submission).await? => Ok(Default::default()),
+            copies => Ok((copies?.into_iter().map(|(copy, _)| copy).collect(), records)),
         }
     }
 

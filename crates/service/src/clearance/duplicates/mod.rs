@@ -25,6 +25,7 @@ use crate::{
 
 #[doc(hidden)]
 pub use self::bans::CaseDuplicate;
+pub(crate) use self::bans::Consequences;
 pub(super) use self::claims::Followed;
 
 /// A smaller file is nobody's in particular, unless such files are a whole deliverable.

@@ -92,11 +92,15 @@ impl LegalService {
         record: &CaseRecord,
     ) -> Result<bool, ServiceError> {
         let Some(store) = self.intake.duplicates() else { return Ok(true) };
-        for target in self.concerned_by(record.id).await? {
-            for copy in store.flagged_for(target.submission).await? {
-                if self.kernel.ledger.people().is_undecided(copy.submission).await? {
-                    return Ok(false);
-                }
+        let concerned = self.concerned_by(record.id).await?;
+        for copy in attestry_store::sets::try_in_sets(
+            concerned.iter().map(|it| store.flagged_for(it.submission)),
+        )
+        .await?
+        .concat()
+        {
+            if self.kernel.ledger.people().is_undecided(copy.submission).await? {
+                return Ok(false);
             }
         }
         Ok(true)

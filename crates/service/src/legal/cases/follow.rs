@@ -15,6 +15,7 @@ use attestry_proof::{
 use attestry_store::{
     ledger::{Effect, Precondition},
     legal::{CaseRecord, ConcernedSubmission},
+    sets::{in_sets, try_in_sets},
 };
 use uuid::Uuid;
 
@@ -134,15 +135,8 @@ impl LegalService {
     /// one finds it recalled.
     pub(crate) async fn publish_recalls(&self, case: Uuid, limit: u32) -> Result<(), ServiceError> {
         let concerned = self.kernel.ledger.legal().concerned(case, None, limit).await?;
-        for page in concerned.chunks(PAGE as usize) {
-            let mut publishing = Vec::new();
-            for it in page {
-                publishing.push(Box::pin(self.clearance.publish_status(it.submission)));
-            }
-            for published in futures_util::future::join_all(publishing).await {
-                published?;
-            }
-        }
+        try_in_sets(concerned.iter().map(|it| self.clearance.publish_status(it.submission)))
+            .await?;
         Ok(())
     }
 
@@ -197,7 +191,7 @@ impl LegalService {
             )
             .await
         });
-        for (order, it) in futures_util::future::join_all(orders).await.iter().zip(targets) {
+        for (order, it) in in_sets(orders).await.iter().zip(targets) {
             match order {
                 Err(error) if is_stopped(error) => {
                     tracing::debug!(submission = %it.submission, "erasure skipped: on legal hold or already ordered");

@@ -28,6 +28,7 @@ mod misuse;
 mod next;
 pub mod notice;
 mod open;
+mod progress;
 mod related;
 mod reminders;
 pub(super) mod requester;

@@ -62,15 +62,21 @@ impl LegalService {
         let is_objection = self.clearance.is_objection(case).await?;
         let concerned = self.kernel.ledger.legal().concerned(case, None, LISTED_MAX).await?;
         let mut shared: BTreeMap<(Uuid, Uuid), BTreeSet<Hash>> = BTreeMap::new();
-        for target in &concerned {
-            let of = target.submission;
-            let mut copies = match self.clearance.copies_to_list(target, is_objection).await {
-                // It is being erased at this moment, and its copies are flagged by now.
-                Err(_) if self.clearance.is_destroyed(of).await? => BTreeSet::new(),
-                copies => copies?,
-            };
-            let flagged = self.intake.flagged_for(of).await?;
-            copies.extend(flagged.iter().map(|it| (it.submission, it.sha256)));
+        let found = attestry_store::sets::in_sets(
+            concerned.iter().map(|it| self.copies_outside(it, is_objection)),
+        )
+        .await;
+        for (target, copies) in concerned.iter().zip(found) {
+            let (of, copies) = (
+                target.submission,
+                match copies {
+                    // Long file lists take turns, and may not all have had one.
+                    Err(ServiceError::Busy) => {
+                        Box::pin(self.copies_outside(target, is_objection)).await?
+                    }
+                    copies => copies?,
+                },
+            );
             let is_in_case =
                 |id| concerned.iter().any(|it| it.submission == id && it.files.is_none());
             for (other, file) in copies.into_iter().filter(|(other, _)| !is_in_case(*other)) {
@@ -84,6 +90,28 @@ impl LegalService {
             listed.push(CaseDuplicate { of, submission, program, files: files.len(), is_cleared });
         }
         Ok(listed)
+    }
+
+    async fn copies_outside(
+        &self,
+        target: &attestry_store::legal::ConcernedSubmission,
+        is_objection: bool,
+    ) -> Result<BTreeSet<(Uuid, Hash)>, ServiceError> {
+        let submission = target.submission;
+        let mut copies = match self.clearance.copies_to_list(target, is_objection).await {
+            // The case must stay usable for its other submissions. An erasure stops at this one, and names it.
+            Err(error) if error.is_damage() => {
+                tracing::warn!(%submission, %error, "its copies cannot be searched for");
+                BTreeSet::new()
+            }
+            // It is being erased at this moment, and its copies are flagged by now.
+            Err(_) if self.clearance.is_destroyed(submission).await? => BTreeSet::new(),
+            copies => copies?,
+        };
+        copies.extend(
+            self.intake.flagged_for(submission).await?.iter().map(|it| (it.submission, it.sha256)),
+        );
+        Ok(copies)
     }
 
     /// Lifts the ban on a file, for an officer of the case that imposed it; for any legal officer if that is not

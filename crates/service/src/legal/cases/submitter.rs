@@ -213,8 +213,13 @@ impl LegalService {
         }
         let locked = self.kernel.ledger.parties().locked_by(record.id).await?;
         let mut told: BTreeMap<(Uuid, String, &str), (Occasion, Vec<Uuid>)> = BTreeMap::new();
-        for (submission, occasion) in occasions(record.state, outcome, &locked) {
-            let Some(found) = self.kernel.ledger.submission(submission).await? else { continue };
+        let occasions = Vec::from_iter(occasions(record.state, outcome, &locked));
+        let records = attestry_store::sets::try_in_sets(
+            occasions.iter().map(|(id, _)| self.kernel.ledger.submission(*id)),
+        )
+        .await?;
+        for ((submission, occasion), found) in occasions.into_iter().zip(records) {
+            let Some(found) = found else { continue };
             // Nobody knows who holds the key, or they were forgotten.
             let Some(person) = self.kernel.key(found.owner).await?.person else { continue };
             let letter = told.entry((person, found.program, occasion.as_str()));

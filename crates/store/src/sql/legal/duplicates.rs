@@ -20,6 +20,8 @@ use crate::{
 
 /// Marks in one query: about as many as a file has.
 const MARKS_AT_ONCE: usize = 512;
+/// Marks written in one transaction. Other writers wait for it.
+const MARKS_PER_COMMIT: usize = 16 * MARKS_AT_ONCE;
 
 type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 type FlaggedRow = (Vec<u8>, Vec<u8>, String, Option<Vec<u8>>, i64);
@@ -114,22 +116,21 @@ impl Duplicates for SqlLedger {
     }
 
     fn ban_texts<'a>(&'a self, bans: &'a [TextBan]) -> Answer<'a, ()> {
-        const INTO: (&str, &str) = (
-            "INSERT INTO banned_marks (mark, fingerprint, submission, total) VALUES ",
-            " ON CONFLICT DO NOTHING",
-        );
         async move {
-            let mut transaction = self.writer.begin().await?;
-            for TextBan { fingerprint, submission, marks } in bans {
-                upsert_rows(&mut transaction, INTO, 4, marks, |query, mark| {
-                    let query = query.bind(*mark).bind(fingerprint.as_bytes().as_slice());
-                    query.bind(submission.as_bytes().as_slice()).bind(number(marks.len() as u64))
-                })
-                .await?;
-            }
-            Ok(transaction.commit().await?)
-        }
-        .boxed()
+// In the order of the table, so that each of its pages is written once.
+let mut rows = Vec::from_iter(bans.iter().enumerate().flat_map(|(at, ban)| ban.marks.iter().map(move |mark| (*mark, at))));
+rows.sort_unstable();
+for some in rows.chunks(MARKS_PER_COMMIT) {
+let mut transaction = self.writer.begin().await?;
+for group in some.chunks(MARKS_AT_ONCE) {
+let sql = format!("INSERT INTO banned_marks (mark, fingerprint, submission, total) VALUES {} ON CONFLICT DO NOTHING", placeholders(4, group.len()));
+let query = db::query(sqlx::AssertSqlSafe(sql)).persistent(group.len() == MARKS_AT_ONCE);
+let query = group.iter().fold(query, |query, (mark, at)| {
+let TextBan { fingerprint, submission, marks } = &bans[*at];
+query.bind(mark).bind(&fingerprint.0[..]).bind(&submission.as_bytes()[..]).bind(number(marks.len() as u64)) });
+query.execute(&mut *transaction).await?; }
+transaction.commit().await?; }
+Ok(()) }.boxed()
     }
 
     fn banned_marks<'a>(&'a self, marks: &'a [i64]) -> Answer<'a, Vec<BannedMark>> {

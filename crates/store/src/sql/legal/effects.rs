@@ -84,19 +84,6 @@ pub(in crate::sql) async fn apply(
         Effect::ApproveCase { case, officer, approves } => {
             approve(connection, (at, leaf), (*case, *officer), *approves).await
         }
-        Effect::OrderErasure { case, target } => order(connection, (at, leaf), *case, target).await,
-        Effect::Erased { order, submission, whole } => {
-            db::query("UPDATE erasures SET erased_index = ? WHERE ordered_index = ?")
-                .bind(at)
-                .bind(number(order.0))
-                .execute(&mut *connection)
-                .await?;
-            if *whole {
-                let sql = "UPDATE submissions SET erased_index = ? WHERE id = ?";
-                return run(connection, sql, (at, *submission)).await;
-            }
-            files_erased(connection, order.0).await
-        }
         _ => Ok(()),
     }
 }
@@ -187,7 +174,10 @@ async fn run(
 
 /// The digest of a file that was erased would tell whoever has a copy that it was here.
 /// And nothing is left that the case would keep from the readers of the rest.
-async fn files_erased(connection: &mut Connection, order: u64) -> Result<(), StoreError> {
+pub(in crate::sql) async fn files_erased(
+    connection: &mut Connection,
+    order: u64,
+) -> Result<(), StoreError> {
     const OF_ORDER: &str = "(SELECT submission FROM erasures WHERE ordered_index = ?)";
     let again = format!("{DECIDE_AGAIN} {OF_ORDER}");
     let unlocked = format!(
@@ -378,28 +368,4 @@ async fn set_lock(connection: &mut Connection, case: Uuid, lock: bool) -> Result
     .execute(&mut *connection)
     .await?;
     if lock { Ok(()) } else { decide_again(connection, case).await }
-}
-
-async fn order(
-    connection: &mut Connection,
-    (at, leaf): (i64, Hash),
-    case: Uuid,
-    target: &ConcernedSubmission,
-) -> Result<(), StoreError> {
-    db::query(
-        "INSERT INTO erasures (ordered_index, order_leaf, submission, case_id, files) VALUES (?, ?, ?, ?, ?)",
-    )
-    .bind(at)
-    .bind(leaf.as_bytes().as_slice())
-    .bind(target.submission.as_bytes().as_slice())
-    .bind(case.as_bytes().as_slice())
-    .bind(target.files.as_deref().map(joined))
-    .execute(&mut *connection)
-    .await?;
-    if target.files.is_none() {
-        let sql = "UPDATE submissions SET ordered_index = coalesce(ordered_index, ?), cleared = 0, decision_due = 0
-             WHERE id = ?";
-        run(connection, sql, (at, target.submission)).await?;
-    }
-    Ok(())
 }

@@ -5,7 +5,7 @@ use uuid::Uuid;
 
 use super::{
     super::{
-        append::{placeholders, row_groups, upsert_rows},
+        append::{distinct, placeholders, row_groups, upsert_rows, with_ids, with_rows},
         read::{corrupt, index_of, number},
     },
     files_of, submission_of,
@@ -110,12 +110,9 @@ pub(super) async fn journalled(
 
 pub(super) async fn note_journalled(writer: &Pool, orders: &[LeafIndex]) -> Result<(), StoreError> {
     let mut transaction = writer.begin().await?;
-    for order in orders {
-        db::query("UPDATE erasures SET journalled = 1 WHERE ordered_index = ?")
-            .bind(number(order.0))
-            .execute(&mut *transaction)
-            .await?;
-    }
+    let sql = "UPDATE erasures SET journalled = 1 WHERE ordered_index IN (SELECT item FROM given)";
+    with_rows(&mut transaction, "item", sql, orders, |query, order| query.bind(number(order.0)))
+        .await?;
     Ok(transaction.commit().await?)
 }
 
@@ -124,39 +121,45 @@ pub(super) async fn note_counted(
     counts: &[(LeafIndex, ErasureCounts)],
 ) -> Result<(), StoreError> {
     let mut transaction = writer.begin().await?;
-    for (order, counts) in counts {
-        db::query(
-            "UPDATE erasures SET keys = ?, objects = ?, payloads = ? WHERE ordered_index = ? AND keys IS NULL",
-        )
-        .bind(number(counts.keys))
-        .bind(number(counts.objects))
-        .bind(number(counts.payloads))
-        .bind(number(order.0))
-        .execute(&mut *transaction)
-        .await?;
-    }
+    let sql = "UPDATE erasures SET (keys, objects, payloads) = (SELECT a, b, c FROM given WHERE item = ordered_index)
+        WHERE ordered_index IN (SELECT item FROM given) AND keys IS NULL";
+    with_rows(&mut transaction, "item, a, b, c", sql, counts, |query, (order, it)| {
+        [order.0, it.keys, it.objects, it.payloads]
+            .map(number)
+            .into_iter()
+            .fold(query, db::Query::bind)
+    })
+    .await?;
     Ok(transaction.commit().await?)
 }
 
 /// Payloads about a submission that are under its own key. Entries are found by subject, so the
 /// order's and the record's payloads, which are under other keys, are told apart by their column.
-const UNDER_OWN_KEY: &str = "sealed = 1 AND (sealed_under IS NULL OR sealed_under = ?1)
-    AND leaf_index IN (SELECT leaf_index FROM entries WHERE subject = ?1)";
+const UNDER_OWN_KEY: &str = "given CROSS JOIN entries ON subject = item
+    CROSS JOIN payloads AS own ON own.leaf_index = entries.leaf_index
+    WHERE own.sealed = 1 AND (own.sealed_under IS NULL OR own.sealed_under = item)";
 
 pub(super) async fn payloads_under(
     connection: &mut Connection,
     submissions: &[Uuid],
 ) -> Result<Vec<u64>, StoreError> {
-    let sql = format!("SELECT count(*) FROM payloads WHERE {UNDER_OWN_KEY}");
-    let mut counts = Vec::with_capacity(submissions.len());
-    for submission in submissions {
-        let count: i64 = db::query_scalar(sqlx::AssertSqlSafe(sql.clone()))
-            .bind(submission.as_bytes().as_slice())
-            .fetch_one(&mut *connection)
-            .await?;
-        counts.push(index_of(count)?.0);
+    let mut counts = std::collections::HashMap::<Vec<u8>, i64>::new();
+    for group in row_groups(&distinct(submissions)) {
+        let sql = format!(
+            "WITH given (item) AS (VALUES {}) SELECT item, count(*) FROM {UNDER_OWN_KEY} GROUP BY item",
+            placeholders(1, group.len())
+        );
+        let query = group
+            .iter()
+            .fold(db::query_as::<(Vec<u8>, i64)>(sqlx::AssertSqlSafe(sql)), |query, id| {
+                query.bind(&id.as_bytes()[..])
+            });
+        counts.extend(query.fetch_all(&mut *connection).await?);
     }
-    Ok(counts)
+    Ok(submissions
+        .iter()
+        .map(|id| counts.get(&id.as_bytes()[..]).map_or(0, |it| it.unsigned_abs()))
+        .collect())
 }
 
 pub(super) async fn refuse_files(writer: &Pool, fingerprints: &[Hash]) -> Result<(), StoreError> {
@@ -191,18 +194,14 @@ pub(super) async fn refused(
 
 pub(super) async fn forget_content(writer: &Pool, submissions: &[Uuid]) -> Result<(), StoreError> {
     let mut transaction = writer.begin().await?;
-    for submission in submissions {
-        let payloads = format!("DELETE FROM payloads WHERE {UNDER_OWN_KEY}");
-        for sql in [
-            payloads.as_str(),
-            "DELETE FROM staged_payloads WHERE subject = ?1",
-            "DELETE FROM manifests WHERE submission = ?1",
-        ] {
-            db::query(sqlx::AssertSqlSafe(sql.to_owned()))
-                .bind(submission.as_bytes().as_slice())
-                .execute(&mut *transaction)
-                .await?;
-        }
-    }
+    let payloads = format!(
+        "DELETE FROM payloads WHERE leaf_index IN (SELECT own.leaf_index FROM {UNDER_OWN_KEY})"
+    );
+    let statements = [
+        payloads.as_str(),
+        "DELETE FROM staged_payloads WHERE subject IN (SELECT item FROM given)",
+        "DELETE FROM manifests WHERE submission IN (SELECT item FROM given)",
+    ];
+    with_ids(&mut transaction, &statements, submissions).await?;
     Ok(transaction.commit().await?)
 }

@@ -47,6 +47,9 @@ fn holds_on() -> [String; 4] {
     ]
 }
 
+/// Spares the four searches while no hold is in force.
+const ANY_HOLD: &str = "EXISTS (SELECT 1 FROM holds WHERE released_index IS NULL)";
+
 /// A holder's other keys are not looked up while no contractor is held.
 const IF_ANY: &str =
     "WHERE EXISTS (SELECT 1 FROM holds WHERE released_index IS NULL AND contractor > x'')";
@@ -68,7 +71,7 @@ pub(in crate::sql) fn keys_of_holder(key: &str) -> String {
 /// Whether an active hold that meets a condition covers the row of `submissions`.
 pub(super) fn is_held_if(condition: &str) -> String {
     let ways = holds_on().map(|way| format!("EXISTS (SELECT 1 {way} AND {condition})"));
-    format!("({})", ways.join(" OR "))
+    format!("(CASE WHEN {ANY_HOLD} THEN {} ELSE FALSE END)", ways.join(" OR "))
 }
 
 /// Whether a hold keeps the row of `submissions` from being erased.
@@ -110,7 +113,7 @@ pub(in crate::sql) fn count_matters() -> [String; 2] {
     let ways = holds_on().map(|way| format!("(SELECT count(*) {way})"));
     let cases = "(SELECT count(*) FROM case_submissions JOIN cases ON cases.id = case_id
          WHERE submission = submissions.id AND state NOT IN ('closed', 'restored'))";
-    [format!("({})", ways.join(" + ")), cases.to_owned()]
+    [format!("(CASE WHEN {ANY_HOLD} THEN {} ELSE 0 END)", ways.join(" + ")), cases.to_owned()]
 }
 
 /// Kept current while the batch is decided.

@@ -61,6 +61,25 @@ impl Scope for SqlLedger {
         .boxed()
     }
 
+    fn erasure_stages(&self, case: Uuid) -> Answer<'_, [u64; 5]> {
+        let sql = format!(
+            "WITH listed AS MATERIALIZED (SELECT CASE WHEN submissions.erased_index IS NOT NULL OR files = x'' THEN 4
+                 ELSE coalesce((SELECT max(1 + journalled + iif(keys IS NULL, 0, 1)) FROM erasures
+                     WHERE erasures.submission = submissions.id AND erasures.erased_index IS NULL), 0) END AS stage, {} AS held
+                 FROM case_submissions CROSS JOIN submissions ON submissions.id = submission WHERE case_id = ?)
+             SELECT count(*), count(*) FILTER (WHERE stage >= 1), count(*) FILTER (WHERE stage >= 3),
+                 count(*) FILTER (WHERE stage = 4), count(*) FILTER (WHERE held AND stage < 2) FROM listed",
+            super::facts::is_held()
+        );
+        Box::pin(async move {
+            let counts: (u32, u32, u32, u32, u32) = db::query_as(sqlx::AssertSqlSafe(sql))
+                .bind(&case.as_bytes()[..])
+                .fetch_one(&self.readers)
+                .await?;
+            Ok(<[u32; 5]>::from(counts).map(u64::from))
+        })
+    }
+
     fn disputed(&self) -> Answer<'_, Vec<Uuid>> {
         const SQL: &str =
             "SELECT DISTINCT submission FROM flagged_files WHERE flag = 'disputed-content'";

@@ -198,10 +198,11 @@ impl Recalls for SqlLedger {
     fn note_checked<'a>(&'a self, requests: &'a [i64]) -> BoxFuture<'a, Result<(), StoreError>> {
         async move {
             let mut transaction = self.writer.begin().await?;
-            for id in requests {
-                let query = db::query("DELETE FROM status_checks WHERE id = ?").bind(*id);
-                query.execute(&mut *transaction).await?;
-            }
+            let sql = "DELETE FROM status_checks WHERE id IN (SELECT item FROM given)";
+            crate::sql::append::with_rows(&mut transaction, "item", sql, requests, |query, id| {
+                query.bind(id)
+            })
+            .await?;
             Ok(transaction.commit().await?)
         }
         .boxed()

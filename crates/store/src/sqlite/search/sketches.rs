@@ -40,15 +40,21 @@ pub(super) async fn delete(
 ) -> Result<(), StoreError> {
     const SKETCHES: &str = "DELETE FROM sketches WHERE number IN (SELECT value FROM json_each(?))
         RETURNING sketch, body";
-    const MARKS: &str =
-        "DELETE FROM marks WHERE sketch = ? AND mark IN (SELECT value FROM json_each(?))";
-    for some in numbers.chunks(64) {
+    const MARKS: &str = "DELETE FROM marks WHERE (mark, sketch) IN (SELECT CAST(key AS INTEGER), value FROM json_each(?))";
+    let mut marks = Vec::new();
+    for some in numbers.chunks(256) {
         let query = db::query(SKETCHES).bind(array(some.iter().map(|number| number.0)));
         for row in query.fetch_all(&mut *connection).await? {
-            let (sketch, marks) = (row.try_get::<i64, _>(0)?, marks_in(row.try_get(1)?));
-            let query = db::query(MARKS).bind(sketch).bind(array(indexed(&marks)));
-            query.execute(&mut *connection).await?;
+            let sketch: i64 = row.try_get(0)?;
+            marks.extend(indexed(&marks_in(row.try_get(1)?)).map(|mark| (mark, sketch)));
         }
+    }
+    // In the order of the table, so that each of its pages is written once.
+    marks.sort_unstable();
+    for some in marks.chunks(2048) {
+        let pairs =
+            Vec::from_iter(some.iter().map(|(mark, sketch)| format!("\"{mark}\":{sketch}")));
+        db::query(MARKS).bind(format!("{{{}}}", pairs.join(","))).execute(&mut *connection).await?;
     }
     Ok(())
 }

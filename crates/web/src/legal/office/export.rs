@@ -8,9 +8,9 @@ use attestry_service::{
     kernel::access::Stated,
 };
 use axum::{
-    Form,
+    Form, Json,
     body::Body,
-    extract::State,
+    extract::{Query, State},
     http::{HeaderMap, HeaderValue, header},
     response::{IntoResponse as _, Response},
 };
@@ -43,6 +43,21 @@ pub(crate) async fn download(
     send(&app, &caller, scope, &typed).await
 }
 
+/// `GET /export/progress`: the caller's own export, or `null` until this node has begun it.
+pub(crate) async fn progress(
+    State(app): App,
+    f: Frame,
+    Query(pairs): Query<Vec<(String, String)>>,
+) -> Response {
+    let Some(member) = f.member() else { return to_sign_in(&f) };
+    let progress = Typed::new(pairs)
+        .get("ticket")
+        .parse()
+        .ok()
+        .and_then(|it| app.service.export_progress(&member.caller.key, it));
+    ([(header::CACHE_CONTROL, "private, no-store")], Json(progress)).into_response()
+}
+
 /// The pack for the reader that the form names.
 pub(super) async fn send(
     app: &AppState,
@@ -72,6 +87,9 @@ pub(super) async fn send(
         }
         scope => app.service.combined_pack_in(format, &caller.key, scope, request, &stated).await?,
     };
+    if let Ok(ticket) = typed.get("ticket").parse() {
+        app.service.watch_export(&pack, ticket);
+    }
     let name = HeaderValue::try_from(format!("attachment; filename=\"{}\"", pack.file_name()))
         .map_err(|_| Problem::malformed("no file name can be derived for the pack"))?;
     let headers = [

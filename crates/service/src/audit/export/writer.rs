@@ -1,0 +1,283 @@
+//! Writes a combined pack: its members in order, then what belongs to the whole.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    io::{self, Write},
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use attestry_export::{
+    archive::PackWriter,
+    combined::{DETAILED_MAX, OTHER_TABLE, Report, Summary, UNREADABLE, other_csv},
+    verifier,
+};
+use attestry_proof::{
+    hash::Hash,
+    pack::{
+        self, PackFile, Reader,
+        combined::{self, CombinedIndex, Scope, member_path, natives_of},
+        production,
+    },
+    payload::{
+        access::{AccessAct, AccessObject},
+        fields::{Digest, SubmissionId},
+    },
+};
+use attestry_store::sets::try_in_sets;
+use tokio::runtime::Handle;
+use uuid::Uuid;
+
+use super::{
+    CombinedPack,
+    gather::Gathering,
+    members::{Batch, Member, Members},
+    natives::Natives,
+    other::write_items,
+};
+use crate::{ServiceError, audit::AuditService, legal::inventory::ItemKind};
+
+/// A member is written only if it was not erased this long ago.
+const ERASURE_CHECK_AGE_MAX: Duration = Duration::from_millis(100);
+
+pub(super) fn write(
+    service: &AuditService,
+    runtime: &Handle,
+    mut pack: CombinedPack,
+    sink: impl Write,
+) -> io::Result<()> {
+    let (is_production, about) =
+        (pack.gathering.is_production(), std::mem::take(&mut pack.chosen.about));
+    let writer = Writer {
+        natives: Natives::new(service, runtime, is_production)?,
+        service,
+        runtime,
+        pack: &pack,
+        about,
+        archive: PackWriter::new(sink),
+        load_file: if is_production { production::header() } else { combined::load_file_header() },
+        policies: BTreeSet::new(),
+        erased: None,
+    };
+    let written = writer.write();
+    let mut progress = pack.progress.lock();
+    (progress.is_running, progress.is_aborted) = (false, written.is_err());
+    written
+}
+
+/// A combined pack while it is written, on a thread of its own.
+struct Writer<'a, W: Write> {
+    service: &'a AuditService,
+    runtime: &'a Handle,
+    pack: &'a CombinedPack,
+    about: attestry_export::combined::About,
+    archive: PackWriter<W>,
+    natives: Natives<'a>,
+    load_file: String,
+    /// The policy files that were written, by path below their directory.
+    policies: BTreeSet<Arc<str>>,
+    /// The erased members of the current batch, and when they were looked up.
+    erased: Option<(Instant, Vec<Uuid>)>,
+}
+
+impl<W: Write> Writer<'_, W> {
+    fn wait<T>(&self, work: impl Future<Output = Result<T, ServiceError>>) -> io::Result<T> {
+        self.runtime.block_on(work).map_err(io::Error::other)
+    }
+
+    fn write(mut self) -> io::Result<()> {
+        let mut ids: Vec<Uuid> = self.pack.chosen.submissions.iter().copied().collect();
+        let mut summary = Summary::new()?;
+        let members = Members { service: self.service, runtime: self.runtime, pack: self.pack };
+        members.each_batch(&ids, |batch| self.write_batch(batch, members, &mut summary))?;
+        let unreadable = BTreeSet::from_iter(self.pack.progress.lock().failed.clone());
+        ids.retain(|id| !unreadable.contains(id));
+        if let Some(list) = summary.unreadable_list() {
+            self.archive.add(UNREADABLE, list.as_bytes())?;
+        }
+        self.write_other()?;
+        self.write_own_evidence()?;
+        if let Some(matter) = &self.pack.matter {
+            self.service.write_matter(matter, self.index(), &mut self.archive, self.runtime)?;
+        }
+        let mut index = self.index();
+        let as_of = self.pack.gathering.as_of;
+        let report = Report::begin((&index, as_of), &self.about, &summary);
+        let mut report = report.map_err(io::Error::other)?;
+        // Gathered again, so that only one is ever in memory.
+        for id in ids.iter().filter(|_| ids.len() <= DETAILED_MAX) {
+            let content = self.wait(self.service.gather(*id, &self.pack.gathering))?;
+            report.add(&content.dossier, &self.wait(self.service.people_of(&content.dossier))?);
+        }
+        let (about, archive) = (&self.about, &mut self.archive);
+        archive.add(pack::REPORT, &report.finish().map_err(io::Error::other)?)?;
+        let readme = summary.readme(&index, about);
+        archive.add(combined::TABLE, &summary.into_csv()?)?;
+        if let Some(person) = &about.person {
+            archive.add(combined::PERSON, &person.to_json())?;
+        }
+        archive.add(pack::LOAD_FILE, self.load_file.as_bytes())?;
+        archive.add(pack::README, readme.as_bytes())?;
+        archive.add(pack::VERIFIER, verifier::page().as_bytes())?;
+        index.files = archive.written();
+        let subject =
+            index.signed_subject().ok_or_else(|| io::Error::other("the pack is empty"))?;
+        let json = index.to_json();
+        let signed = (index.origin.as_str(), subject, Hash::of(&json));
+        let signature = self.service.sign_digest(signed, as_of.unix_seconds());
+        archive.add(combined::SIGNATURE, &signature.map_err(io::Error::other)?)?;
+        archive.add(combined::INDEX, &json)?;
+        self.archive.finish().map(drop)
+    }
+
+    fn write_batch(
+        &mut self,
+        batch: Batch,
+        members: Members<'_>,
+        summary: &mut Summary,
+    ) -> io::Result<()> {
+        let ids = Vec::from_iter(batch.iter().map(|(id, _)| *id));
+        self.erased = None;
+        for (at, (id, member)) in batch.into_iter().enumerate() {
+            let member = member.map_or_else(|| members.alone(id), Ok);
+            match member.and_then(|it| {
+                self.natives.read_ahead(id, &it.content.dossier.natives()).map(|()| it)
+            }) {
+                Ok(member) => {
+                    summary.add(&member.content.dossier, &member.people)?;
+                    self.write_member(member, &ids[at..])?;
+                    self.pack.progress.lock().written += 1;
+                }
+                Err(error) if error.is_damage() => {
+                    tracing::error!(submission = %id, %error, "left out of a pack, because it cannot be read; run attestry fsck");
+                    summary.add_unreadable(id);
+                    self.pack.progress.lock().failed.push(id);
+                }
+                Err(error) => return Err(io::Error::other(error)),
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether the first of these members is erased. The others are asked about with it.
+    fn is_erased(&mut self, next: &[Uuid]) -> io::Result<bool> {
+        if self.erased.as_ref().is_none_or(|(at, _)| at.elapsed() > ERASURE_CHECK_AGE_MAX) {
+            let records = self.wait(self.service.kernel.records_of(next))?;
+            let erased =
+                records.iter().filter(|it| it.state() == attestry_policy::words::State::Erased);
+            self.erased = Some((Instant::now(), erased.map(|it| it.id).collect()));
+        }
+        Ok(self.erased.as_ref().is_some_and(|(_, erased)| erased.contains(&next[0])))
+    }
+
+    /// Drafts and notice attachments. The export of each draft is logged first.
+    fn write_other(&mut self) -> io::Result<()> {
+        let CombinedPack { officer, stated, chosen, gathering, .. } = self.pack;
+        if chosen.items.is_empty() {
+            return Ok(());
+        }
+        let (kernel, act) = (&self.service.kernel, (AccessAct::Export, AccessObject::Record));
+        let drafts = chosen.items.iter().filter(|item| item.record.kind == ItemKind::Draft);
+        self.wait(try_in_sets(
+            drafts.map(|it| kernel.note_access(officer, it.record.vault_id, act, stated)),
+        ))?;
+        self.archive.add(OTHER_TABLE, &other_csv(&self.about.other)?)?;
+        if gathering.request.natives {
+            let all = (&chosen.items[..], &self.about.other[..]);
+            let lines = write_items(all, &mut self.natives, &mut self.archive)?;
+            if gathering.is_production() {
+                self.load_file += &lines;
+            }
+        }
+        Ok(())
+    }
+
+    /// `next` has its ID, and those of the rest of its batch.
+    fn write_member(
+        &mut self,
+        Member { mut content, people, archive }: Member,
+        next: &[Uuid],
+    ) -> io::Result<()> {
+        let (service, id, dossier) =
+            (self.service, content.dossier.index.subject, &mut content.dossier);
+        let mut listed = Vec::new();
+        for (name, (bytes, digest)) in &content.policies {
+            let path = format!("{}{name}", pack::POLICIES);
+            if self.policies.insert(Arc::clone(name)) {
+                self.archive.add(&path, bytes)?;
+            }
+            listed.push(PackFile { path, size: bytes.len() as u64, sha256: Digest(*digest) });
+        }
+        let mut md5 = BTreeMap::new();
+        for mut native in dossier.natives() {
+            let stored = native.path.replacen(pack::FILES, &natives_of(id), 1);
+            let path = std::mem::replace(&mut native.path, stored);
+            let digest = self.natives.write(id.0, &native, &mut self.archive)?;
+            md5.insert(native.sha256, digest);
+            listed.push(PackFile { path, size: native.size, sha256: Digest(native.sha256) });
+        }
+        if !dossier.openings.is_empty() && self.is_erased(next)? {
+            return Err(io::Error::other(ServiceError::Erased { submission: id.0 }));
+        }
+        let load_file = dossier.load_file(md5);
+        let bytes = service.finish_pack(dossier, archive, (&load_file, listed))?;
+        self.load_file += &match self.pack.gathering.is_production() {
+            true => self.natives.lines(dossier, &people, &natives_of(id)),
+            false => dossier.evidence.combined_load_lines(&dossier.index, &dossier.custody),
+        };
+        self.archive.add(&member_path(id), &bytes)
+    }
+
+    /// Genesis and the checkpoint, and the statements about the case, hold, release or the person's keys.
+    fn write_own_evidence(&mut self) -> io::Result<()> {
+        let CombinedPack { chosen, gathering, .. } = self.pack;
+        let reader = gathering.request.reader;
+        let matter =
+            chosen.named.filter(|(scope, _)| *scope != Scope::Person && reader.is_shown_all());
+        let own = self.service.gather_own(matter.map(|(_, id)| id), &chosen.keys, gathering);
+        let own = self.wait(own)?;
+        self.archive.add(pack::CHECKPOINT, &gathering.snapshot.note)?;
+        for (path, bytes) in &own.files {
+            self.archive.add(path, bytes)?;
+        }
+        let mut history = Vec::new();
+        for (event, signer) in own.events {
+            let name = match reader {
+                Reader::Legal => self.wait(self.service.name_of(signer))?,
+                _ => None,
+            };
+            history.push((event, name));
+        }
+        self.about.history = history;
+        Ok(())
+    }
+
+    /// The index without its files.
+    fn index(&self) -> CombinedIndex {
+        let Gathering { request, snapshot, origin, .. } = &self.pack.gathering;
+        let (scope, subject) = self.pack.chosen.named.unzip();
+        CombinedIndex {
+            schema: combined::SCHEMA.to_owned(),
+            origin: origin.clone(),
+            scope: scope.unwrap_or(Scope::Selection),
+            subject: subject.map(SubmissionId),
+            size: snapshot.head.size.0,
+            root: Digest(snapshot.head.root),
+            reader: request.reader,
+            natives: request.natives,
+            files: Vec::new(),
+        }
+    }
+}
+
+impl AuditService {
+    async fn name_of(
+        &self,
+        key: attestry_proof::key::Thumbprint,
+    ) -> Result<Option<String>, ServiceError> {
+        match self.kernel.ledger.key(key).await?.and_then(|record| record.person) {
+            Some(person) => Ok(self.identity.profile(person).await?.map(|profile| profile.name)),
+            None => Ok(None),
+        }
+    }
+}

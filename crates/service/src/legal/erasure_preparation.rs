@@ -1,0 +1,147 @@
+//! What an erasure does while the content can still be read: it counts it, bans it, and flags its copies.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
+use attestry_store::{
+    legal::{ConcernedSubmission, ErasureCounts, ErasureRecord},
+    sets::in_sets,
+};
+use tokio::sync::OnceCell;
+use uuid::Uuid;
+
+use super::LegalService;
+use crate::{
+    ServiceError,
+    clearance::duplicates::Consequences,
+    kernel::{own_ids::is_own_id, safeguards::Safeguard},
+};
+
+/// Orders whose results are written together.
+const PAGE: usize = 1024;
+
+impl LegalService {
+    /// The counts of each order; `None` if its content is damaged, so that its copies could not be searched for.
+    pub(super) async fn prepare_erasures(
+        &self,
+        orders: &[ErasureRecord],
+    ) -> Result<Vec<Option<ErasureCounts>>, ServiceError> {
+        let (legal, mut objections) = (self.kernel.ledger.legal(), HashSet::new());
+        for case in BTreeSet::from_iter(orders.iter().map(|order| order.case)) {
+            if self.clearance.is_objection(case).await? {
+                objections.insert(case);
+            }
+        }
+        let mut refused = Vec::new();
+        for ConcernedSubmission { submission, files } in orders.iter().map(|order| &order.target) {
+            if let Some(files) = files {
+                refused.extend(self.intake.fingerprints(Some(*submission), files).await?);
+            }
+        }
+        legal.refuse_files(&refused).await?;
+
+        let (since, indexed) = (LeafIndex(self.kernel.log.head().size.0), OnceCell::new());
+        let (mut all, mut texts, mut affected, mut has_bans) =
+            (Vec::new(), Vec::new(), BTreeSet::new(), false);
+        for page in orders.chunks(PAGE) {
+            let examined = in_sets(
+                page.iter()
+                    .map(|it| self.examine_order(it, objections.contains(&it.case), &indexed)),
+            )
+            .await;
+            let (mut counted, mut flags, mut records) = (Vec::new(), Vec::new(), Vec::new());
+            let mut bans: BTreeMap<Uuid, Vec<Hash>> = BTreeMap::new();
+            for (order, examined) in page.iter().zip(examined) {
+                match examined {
+                    Ok((counts, found)) => {
+                        all.push(Some(counts));
+                        counted.push((order.ordered, counts));
+                        bans.entry(order.case).or_default().extend(found.fingerprints);
+                        texts.extend(found.texts);
+                        flags.extend(found.flags);
+                        records.extend(found.records);
+                    }
+                    Err(error) if error.is_damage() => {
+                        tracing::error!(submission = %order.target.submission, %error, "not erased, because it cannot be read; run attestry fsck");
+                        all.push(None);
+                    }
+                    Err(error) => return Err(error),
+                }
+            }
+            // Counted once, so that the statement is right after a crash too.
+            legal.note_counted(&counted).await?;
+            bans.retain(|_, fingerprints| !fingerprints.is_empty());
+            has_bans |= !bans.is_empty();
+            for (case, fingerprints) in bans {
+                match self.intake.duplicates() {
+                    Some(store) => store.ban(case, &fingerprints).await?,
+                    None => legal.refuse_files(&fingerprints).await?,
+                }
+            }
+            affected.extend(self.intake.flag(flags).await?);
+            Safeguard::append_to(self.kernel.log.journal(), &records)?;
+        }
+        if let Some(store) = self.intake.duplicates().filter(|_| has_bans) {
+            store.ban_texts(&texts).await?;
+            affected.extend(self.accepted_since(since).await?);
+        }
+        self.clearance.decide_again(Vec::from_iter(affected)).await;
+        Ok(all)
+    }
+
+    async fn examine_order(
+        &self,
+        order: &ErasureRecord,
+        is_objection: bool,
+        indexed: &OnceCell<()>,
+    ) -> Result<(ErasureCounts, Consequences), ServiceError> {
+        let counts = match order.counted {
+            Some(counts) => counts,
+            None => self.count_content(&order.target).await?,
+        };
+        // No one objected to the files of a draft or a person.
+        if is_own_id(order.target.submission) {
+            return Ok((counts, Consequences::default()));
+        }
+        Ok((counts, self.clearance.consequences_of(order, is_objection, indexed).await?))
+    }
+
+    async fn count_content(
+        &self,
+        target: &ConcernedSubmission,
+    ) -> Result<ErasureCounts, ServiceError> {
+        let submission = target.submission;
+        if let Some(files) = &target.files {
+            let stored = self.kernel.vault.stored(submission, files).await?.len() as u64;
+            return Ok(ErasureCounts { keys: stored, objects: stored, payloads: 0 });
+        }
+        let (files, objects) = self.kernel.vault.content_of(submission).await?;
+        let payloads = self
+            .kernel
+            .ledger
+            .legal()
+            .payloads_under(&[submission])
+            .await?
+            .pop()
+            .unwrap_or_default();
+        // One key for each file, and the submission's own.
+        Ok(ErasureCounts { keys: files.len() as u64 + 1, objects, payloads })
+    }
+
+    /// Work that was both attested and accepted from this position on: too late for the search, and too early for the bans.
+    async fn accepted_since(&self, since: LeafIndex) -> Result<Vec<Uuid>, ServiceError> {
+        let end = self.kernel.ledger.head().await?.map_or(0, |head| head.size.0);
+        let mut subjects = BTreeSet::new();
+        for from in (since.0..end).step_by(PAGE) {
+            let mut entries = self.kernel.ledger.entries(LeafIndex(from), PAGE as u32).await?;
+            entries.retain(|it| self.kernel.log.service_key(Thumbprint(it.issuer)).is_none());
+            subjects.extend(entries.iter().filter_map(|it| Uuid::from_slice(&it.subject).ok()));
+        }
+        let mut records = self.kernel.records_of(&Vec::from_iter(subjects)).await?;
+        records.retain(|it| {
+            it.last_attested >= Some(since)
+                && it.current_review().is_some_and(|review| review.accepted)
+        });
+        Ok(records.iter().map(|it| it.id).collect())
+    }
+}

@@ -1,0 +1,287 @@
+//! Runs the same work for many items, and merges their reads.
+//!
+//! The work is written for one item. Its reads wait until the other members of its set have asked too, and those with the
+//! same SQL then run as one statement. Nothing is cached: every read runs after it was asked for. Writes are not merged.
+
+use std::{
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+
+use futures_util::{
+    FutureExt as _, StreamExt as _,
+    future::{BoxFuture, join_all},
+    stream::{self, FuturesUnordered},
+};
+use sqlx::Error;
+use tokio::sync::{Notify, oneshot};
+
+use super::{
+    Pool, Row, merge,
+    query::{Statement, Wanted},
+};
+
+/// Items whose reads are merged.
+pub const SET_SIZE: usize = u64::BITS as usize;
+/// Sets in progress, so that one computes while another waits for the database.
+const SETS_AT_ONCE: usize = 4;
+/// How long reads wait for a member that is busy otherwise. It may need a lock that one of them holds.
+const LINGER: Duration = Duration::from_millis(10);
+
+tokio::task_local! {
+    static MEMBER: Member;
+}
+
+#[derive(Clone)]
+pub(super) struct Member {
+    set: Arc<Set>,
+    bit: u64,
+}
+
+#[derive(Default)]
+struct Set {
+    state: Mutex<State>,
+    changed: Notify,
+}
+
+#[derive(Default)]
+struct State {
+    groups: Vec<Group>,
+    regrouping: Vec<oneshot::Sender<()>>,
+    /// Bit sets: the members that wait for a read, those that wait in [`regroup`], and those that are expected to ask next.
+    reading: u64,
+    ahead: u64,
+    expected: u64,
+}
+
+/// Reads that differ only in their parameters.
+struct Group {
+    pool: Pool,
+    wanted: Wanted,
+    statements: Vec<Statement>,
+    replies: Vec<oneshot::Sender<Vec<Row>>>,
+}
+
+/// Like `join_all`, for any number of futures that read from the stores. At most 256 are in progress at a time.
+pub fn in_sets<'a, T, F, I>(work: I) -> BoxFuture<'a, Vec<T>>
+where
+    T: Send + 'a,
+    F: Future<Output = T> + Send + 'a,
+    I: IntoIterator<Item = F, IntoIter: Send + 'a>,
+{
+    run(Box::new(work.into_iter().map(|it| it.boxed())))
+}
+
+/// As [`in_sets`], but returns the first error once all have ended.
+pub fn try_in_sets<'a, T, E, F, I>(work: I) -> BoxFuture<'a, Result<Vec<T>, E>>
+where
+    T: Send + 'a,
+    E: Send + 'a,
+    F: Future<Output = Result<T, E>> + Send + 'a,
+    I: IntoIterator<Item = F, IntoIter: Send + 'a>,
+{
+    in_sets(work).map(Result::from_iter).boxed()
+}
+
+/// Lets the other members of a set catch up, after a step that takes some of them more reads than others.
+pub async fn regroup() {
+    let Some(member) = Member::current() else { return };
+    let (release, released) = oneshot::channel();
+    member.update(|state| {
+        state.ahead |= member.bit;
+        state.regrouping.push(release);
+    });
+    let _dropped = released.await;
+}
+
+fn run<'a, T: Send + 'a>(
+    mut work: Box<dyn Iterator<Item = BoxFuture<'a, T>> + Send + 'a>,
+) -> BoxFuture<'a, Vec<T>> {
+    let sets = std::iter::from_fn(move || {
+        let members = Vec::from_iter(work.by_ref().take(SET_SIZE));
+        (!members.is_empty()).then(|| run_set(members))
+    });
+    stream::iter(sets).buffered(SETS_AT_ONCE).concat().boxed()
+}
+
+fn run_set<'a, T: Send + 'a>(work: Vec<BoxFuture<'a, T>>) -> BoxFuture<'a, Vec<T>> {
+    if work.len() == 1 || Member::current().is_some() {
+        return join_all(work).boxed();
+    }
+    let set = Arc::new(Set::default());
+    set.state().expected = u64::MAX >> (SET_SIZE - work.len());
+    let members = join_all(work.into_iter().enumerate().map(|(number, work)| {
+        let member = Member { set: Arc::clone(&set), bit: 1 << number };
+        MEMBER.scope(member.clone(), work).inspect(move |_| member.update(|_| {})).boxed()
+    }))
+    .boxed();
+    Box::pin(async move {
+        tokio::select! {
+            biased;
+            results = members => results,
+            never = set.dispatch() => match never {},
+        }
+    })
+}
+
+impl Member {
+    pub(super) fn current() -> Option<Self> {
+        MEMBER.try_with(Self::clone).ok()
+    }
+
+    /// `None` if the merged statement failed. The caller then runs its own, so that an error reaches only whom it concerns.
+    pub(super) async fn read(
+        &self,
+        pool: &Pool,
+        statement: Statement,
+        wanted: Wanted,
+    ) -> Option<Vec<Row>> {
+        let (reply, rows) = oneshot::channel();
+        self.update(|state| {
+            state.reading |= self.bit;
+            let fits = |it: &&mut Group| {
+                it.wanted == wanted
+                    && it.statements.len() < SET_SIZE
+                    && it.pool.is(pool)
+                    && it.statements[0].sql.as_str() == statement.sql.as_str()
+            };
+            match state.groups.iter_mut().find(fits) {
+                Some(group) => {
+                    group.statements.push(statement);
+                    group.replies.push(reply);
+                }
+                None => state.groups.push(Group {
+                    pool: pool.clone(),
+                    wanted,
+                    statements: vec![statement],
+                    replies: vec![reply],
+                }),
+            }
+        });
+        rows.await.ok()
+    }
+
+    fn update(&self, change: impl FnOnce(&mut State)) {
+        let mut state = self.set.state();
+        change(&mut state);
+        state.expected &= !self.bit;
+        drop(state);
+        self.set.changed.notify_one();
+    }
+}
+
+impl Set {
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    async fn dispatch(&self) -> std::convert::Infallible {
+        let (mut running, mut is_late) = (FuturesUnordered::new(), false);
+        loop {
+            let is_waited_for = {
+                let mut state = self.state();
+                if std::mem::take(&mut is_late) || state.expected == 0 {
+                    if state.groups.is_empty() {
+                        state.expected = std::mem::take(&mut state.ahead);
+                        state.regrouping.clear();
+                    } else {
+                        state.expected = std::mem::take(&mut state.reading);
+                        running.extend(state.groups.drain(..).map(Group::run));
+                    }
+                }
+                state.reading | state.ahead != 0
+            };
+            // A member whose read is running will be back, unless that needs a connection which another member holds.
+            let linger = if running.is_empty() { LINGER } else { 20 * LINGER };
+            tokio::select! {
+                biased;
+                Some(()) = running.next() => {}
+                () = self.changed.notified() => {}
+                () = tokio::time::sleep(linger), if is_waited_for => is_late = true,
+            }
+        }
+    }
+}
+
+impl Group {
+    async fn run(self) {
+        match merge::fetch(&self.pool, self.statements, self.wanted).await {
+            Ok(results) => {
+                for (reply, rows) in self.replies.into_iter().zip(results) {
+                    let _cancelled = reply.send(rows);
+                }
+            }
+            Err(Error::Database(_)) => {
+                metrics::counter!("attestry_sql_merges_failed_total").increment(1)
+            }
+            Err(_) => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sqlx::sqlite::SqlitePoolOptions;
+
+    use super::*;
+    use crate::db;
+
+    async fn pool() -> Pool {
+        let pool =
+            SqlitePoolOptions::new().max_connections(1).connect("sqlite::memory:").await.unwrap();
+        let rows = "CREATE TABLE t (k INTEGER, n INTEGER, s TEXT, b BLOB);
+            INSERT INTO t VALUES (1, -5, 'a' || char(0) || 'é:', x'00ff3a'), (1, 7, '', x''), (1, 2, NULL, NULL), (2, 9, 'i1:', x'80')";
+        sqlx::raw_sql(rows).execute(&pool).await.unwrap();
+        Pool::Sqlite(pool)
+    }
+
+    #[tokio::test]
+    async fn merged_reads_return_what_single_reads_do() {
+        let pool = pool().await;
+        let values = |rows: &[Row]| -> Vec<(i64, Option<String>, Option<Vec<u8>>)> {
+            rows.iter()
+                .map(|it| {
+                    (it.try_get("n").unwrap(), it.try_get(1).unwrap(), it.try_get(2).unwrap())
+                })
+                .collect()
+        };
+        for sql in [
+            "SELECT n, s, b FROM t WHERE k = ? AND ? > 0 ORDER BY n DESC -- why?",
+            "SELECT t.n, s, b FROM t WHERE k = ?1 ORDER BY n LIMIT ?2",
+            "SELECT count(*) + ?2 AS n, '?', NULL FROM t WHERE k IN (?1, -?1)",
+            "WITH own AS (SELECT * FROM t WHERE k = ?) SELECT n, s, b FROM own UNION SELECT n * ?, s, b FROM own ORDER BY 1",
+            "WITH RECURSIVE up (n) AS (SELECT ? UNION SELECT n + 1 FROM up WHERE n < ?) SELECT n, NULL, NULL FROM up",
+        ] {
+            for wanted in [Wanted::AllRows, Wanted::FirstRow] {
+                let statements =
+                    [2, 0, 1, 2, 3, 4, 5].map(|key| db::query(sql).bind(key).bind(2).statement);
+                let merged = merge::fetch(&pool, statements.to_vec(), wanted).await.unwrap();
+                for (statement, merged) in statements.into_iter().zip(merged) {
+                    assert_eq!(
+                        values(&merged),
+                        values(&statement.alone(&pool, wanted).await.unwrap().rows),
+                        "{sql}"
+                    );
+                }
+            }
+        }
+    }
+
+    #[tokio::test]
+    async fn an_error_or_a_lock_affects_only_its_member() {
+        let (pool, lock) = (&pool().await, &tokio::sync::Mutex::new(()));
+        let read = |number: i64| async move {
+            let _held = if number % 50 == 0 { Some(lock.lock().await) } else { None };
+            regroup().await;
+            db::query_scalar::<i64>("SELECT abs(?)")
+                .bind(if number == 3 { i64::MIN } else { -number })
+                .fetch_one(pool)
+                .await
+                .ok()
+        };
+        assert_eq!(
+            in_sets((0..300).map(read)).await,
+            Vec::from_iter((0..300).map(|it| (it != 3).then_some(it)))
+        );
+    }
+}
