@@ -114,6 +114,8 @@ pub enum Answer {
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Findings {
+    /// Whether the erasure has not come to its end. Recipients are determined only then.
+    pub is_unfinished: bool,
     /// Listed files that their submission never had.
     pub never_held: Vec<(Uuid, Hash)>,
     /// Submissions of which erased content can still be read, as after a restore that is not complete.
@@ -248,6 +250,7 @@ impl Certificate {
         let open = self.recipients.iter().filter(|it| it.answer != Answer::Confirmed);
         let confirmed = all.len() - BTreeSet::from_iter(open.map(|it| it.key)).len();
         let recipients = match all.len() {
+            _ if found.is_unfinished => "Not determined until the erasure is complete".to_owned(),
             0 => "No download in a release is on record".to_owned(),
             all => format!("{confirmed} of {all} confirmed deletion"),
         };
@@ -274,7 +277,10 @@ impl Certificate {
             ("Organization", found.organization.clone().unwrap_or_default()),
             ("Outcome", self.outcome(found)),
             ("Erased", what),
-            ("Completed", latest(erased().map(|it| it.erased_at).max())),
+            (
+                if found.is_unfinished { "Last erasure" } else { "Completed" },
+                latest(erased().map(|it| it.erased_at).max()),
+            ),
             ("Backups expire", latest(erased().map(|it| it.beyond_backups_from).max())),
             ("Recipients", recipients),
             ("Other exposure", exposure),
@@ -371,6 +377,12 @@ impl Certificate {
 
     fn copies(&self, document: &mut Document, found: &Findings) {
         document.section("Recipients");
+        if found.is_unfinished {
+            document.paragraph("*The erasure is not complete.* Once it is, everyone who downloaded the content is asked to delete it, and a new certificate lists them.");
+        }
+        if self.recipients.is_empty() && found.is_unfinished {
+            return;
+        }
         if self.recipients.is_empty() {
             return document.paragraph("No download of this content in a release is on record.");
         }

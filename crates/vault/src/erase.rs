@@ -2,7 +2,7 @@
 //!
 //! When it may be done, and what must be on record before, is decided elsewhere.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use attestry_proof::hash::Hash;
 use attestry_store::{
@@ -100,6 +100,22 @@ impl Vault {
         files.sort_unstable();
         let objects = self.files().objects_of(subject).await?.len();
         Ok((files, objects as u64))
+    }
+
+    /// The sizes that a submission's keys record. A file of an earlier release, or one with several keys, is left out.
+    ///
+    /// # Errors
+    /// If the keyring fails.
+    #[doc(hidden)]
+    pub async fn known_sizes(&self, subject: Uuid) -> Result<HashMap<Hash, u64>, VaultError> {
+        if self.live_key(subject).await?.is_none() {
+            return Ok(HashMap::new());
+        }
+        let ((rows, wrappers), mut sizes) = (self.object_keys(subject).await?, HashMap::new());
+        for file in rows.iter().filter_map(|row| wrappers.open(row).ok()?.0.file) {
+            sizes.entry(file.sha256).and_modify(|it| *it = None).or_insert(Some(file.size));
+        }
+        Ok(sizes.into_iter().filter_map(|(file, size)| Some((file, size?))).collect())
     }
 
     /// Destroys single files of a submission; unknown ones are no error. A file inside a pack leaves

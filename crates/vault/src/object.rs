@@ -25,6 +25,9 @@ const WRITE_BYTES: usize = 1024 * 1024;
 /// Chunks read from the store at a time: 1 MiB.
 const WINDOW_CHUNKS: u64 = 16;
 
+/// Calls to a directory that run at the same time. Each takes a thread.
+const LOCAL_CALLS_MAX: usize = 16;
+
 /// Why an object cannot be read or written. Every refusal names the place.
 #[derive(Debug, thiserror::Error)]
 pub enum ObjectError {
@@ -121,7 +124,8 @@ impl ObjectError {
 pub fn local_objects(dir: &FilePath) -> Result<Arc<dyn ObjectStore>, object_store::Error> {
     std::fs::create_dir_all(dir)
         .map_err(|error| object_store::Error::Generic { store: "vault", source: error.into() })?;
-    Ok(Arc::new(LocalFileSystem::new_with_prefix(dir)?.with_fsync(true)))
+    let files = LocalFileSystem::new_with_prefix(dir)?.with_fsync(true);
+    Ok(Arc::new(object_store::limit::LimitStore::new(files, LOCAL_CALLS_MAX)))
 }
 
 /// Removes what was on its way into a directory when the service was cut off. The object store never

@@ -113,6 +113,10 @@ impl GivenCombined {
         Self { name: name.to_owned(), path: path.to_owned(), entries, found, md5 }
     }
 
+    pub(crate) fn lacks_submissions(&self) -> bool {
+        self.found.iter().any(|it| it.path == "unreadable.txt")
+    }
+
     /// `verifier` has judged the pack's own statements.
     pub(crate) fn judge(
         &self,

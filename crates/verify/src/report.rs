@@ -94,6 +94,9 @@ pub struct Report {
     /// Whether `--status` was given without a pack or release.
     #[serde(skip)]
     pub(crate) is_status_unused: bool,
+    /// Whether a combined pack says that it lacks submissions which could not be read.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) lacks_submissions: bool,
     #[serde(skip)]
     pub(crate) list_all: bool,
     /// Key events that rest on someone's word.
@@ -265,6 +268,7 @@ impl Report {
             openings: Vec::new(),
             packs: Vec::new(),
             combined_packs: Vec::new(),
+            lacks_submissions: false,
             status_proofs: Vec::new(),
             status_date: crate::age::StatusDate::NotChecked,
             status_age: None,

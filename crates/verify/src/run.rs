@@ -175,6 +175,7 @@ fn judge_all(
             let found = pack.judge(&verifier, &member, (options.jobs, progress));
             report.summary.withdrawals += found.withdrawals;
             report.combined_packs.push(found);
+            report.lacks_submissions |= pack.lacks_submissions();
         }
     }
     if progress.is_cancelled() {

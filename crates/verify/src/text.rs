@@ -94,6 +94,12 @@ impl Report {
             }
             _ => notes.push("each pack is complete up to the entry named above".to_owned()),
         }
+        if self.lacks_submissions {
+            notes.push(
+                "the pack is INCOMPLETE: its unreadable.txt names the submissions that it lacks"
+                    .to_owned(),
+            );
+        }
         notes.extend(self.combined_packs.iter().map(CombinedReport::completeness));
         if !self.pdfs.is_empty() {
             let note =

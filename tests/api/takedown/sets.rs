@@ -66,6 +66,10 @@ async fn export(
     let report =
         attestry_verify::run(&Arguments::of(vec![at("pack.zip")], at("log.policy"))).unwrap();
     assert!(report.verified, "{}", report.to_text(false));
+    assert_eq!(
+        report.to_text(false).contains("INCOMPLETE"),
+        report.combined_packs[0].submissions < ids.len()
+    );
     (report.combined_packs[0].submissions, zip::ZipArchive::new(Cursor::new(pack)).unwrap())
 }
 
@@ -119,7 +123,16 @@ async fn no_statement_is_run_for_each_submission() {
 async fn an_unreadable_submission_is_named_and_the_others_are_done() {
     let scene = Scene::on(crate::api::clock::start().await).await;
     let Scene { server, first, .. } = &scene;
-    let damaged = submit(&scene, 1).await[0];
+    const MEMO: &[u8] = &[b'm'; 2000];
+    let work = Work::with_files(
+        server,
+        &scene.owner,
+        [&[("brief.txt", b"Write.")], &[("memo.txt", MEMO)]],
+    )
+    .await
+    .unwrap();
+    work.attest(server, &scene.owner).await;
+    let damaged = work.id;
     server.settle().await;
     let objects = walkdir::WalkDir::new(server.directory.path().join("data/vault/objects"))
         .into_iter()
@@ -146,6 +159,8 @@ async fn an_unreadable_submission_is_named_and_the_others_are_done() {
     }
     intact.iter().for_each(|(path, bytes)| fs::write(path, vec![0; bytes.len()]).unwrap());
 
+    let request = json!({ "of": { "submissions": ids }, "reader": "consumer", "natives": true });
+    server.post("/api/v1/packs?purpose=legal").json(&request).by(first).send().await.status(400);
     for natives in [false, true] {
         let (members, mut pack) = export(&scene, &ids, natives).await;
         let mut text = |name| std::io::read_to_string(pack.by_name(name).unwrap()).unwrap();
@@ -156,21 +171,38 @@ async fn an_unreadable_submission_is_named_and_the_others_are_done() {
         );
     }
 
-    server.send(&hold(server, first, matter_id(), hold_on(&ids[..1])), first).await.status(201);
     server
         .step(first, case, &crate::api::support::Step::new("remediating", "erasure-approved"))
         .await;
-    let reaches = async |erased: u64| {
-        scene
-            .until("the erasure", async || {
-                Some(progress(&scene, case).await).filter(|it| it["erased"] == erased)
-            })
-            .await
+    server.send(&hold(server, first, matter_id(), hold_on(&ids[..1])), first).await.status(201);
+    let follow = async || {
+        server.service.follow_cases().await.unwrap();
+        progress(&scene, case).await
     };
     let expected = json!({ "is_running": true, "total": 4, "ordered": 3, "searched": 2, "erased": 2, "held": 1, "failed": [damaged] });
-    assert_eq!(reaches(2).await, expected);
+    assert_eq!(follow().await, expected);
+    assert!(
+        server
+            .service
+            .checked_certificate_of_case(
+                &server.service.key(first.thumbprint()).await.unwrap(),
+                case
+            )
+            .await
+            .unwrap()
+            .1
+            .is_unfinished
+    );
+    let again = Work::with_files(
+        server,
+        &scene.owner,
+        [&[("brief.txt", b"Another.")], &[("memo.txt", MEMO)]],
+    )
+    .await;
+    assert!(again.is_err(), "its files are banned even so");
 
     intact.iter().for_each(|(path, bytes)| fs::write(path, bytes).unwrap());
     server.clock_ahead.fetch_add(61, std::sync::atomic::Ordering::SeqCst);
-    assert_eq!(reaches(3).await["failed"], json!([]));
+    let done = follow().await;
+    assert_eq!((&done["erased"], &done["failed"]), (&json!(3), &json!([])));
 }

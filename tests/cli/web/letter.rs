@@ -153,7 +153,7 @@ async fn a_letter_is_answered_in_six_pages_and_fourteen_clicks() {
     });
 
     browser.wait(
-        "document.querySelector('#package .export-progress:not([hidden]) progress')?.value === 1",
+        "return document.querySelector('#package .export-progress:not([hidden]) progress')?.value === 1",
     );
     let [pages, clicks] = ["pages", "clicks"]
         .map(|name| browser.run(&format!("return Number(localStorage.{name})")).as_u64().unwrap());

@@ -174,6 +174,12 @@ impl LegalService {
             if prepared.is_some() { &mut ready } else { &mut unreadable }.push(order);
         }
         self.note_stuck(&unreadable, &unreadable.iter().map(|it| it.target.submission).collect());
+        for order in unreadable.chunks(1) {
+            left_for_later(
+                order[0].target.submission,
+                Box::pin(self.order_copies_in_drafts(order)).await,
+            );
+        }
         let orders = &ready[..];
         if orders.is_empty() {
             return Ok(0);

@@ -1,27 +1,32 @@
 //! What an erasure does while the content can still be read: it counts it, bans it, and flags its copies.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashSet},
+    sync::Arc,
+};
 
 use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
 use attestry_store::{
     legal::{ConcernedSubmission, ErasureCounts, ErasureRecord},
-    sets::in_sets,
+    sets::{SET_SIZE, in_sets},
 };
-use tokio::sync::OnceCell;
+use tokio::{sync::OnceCell, task::JoinSet};
 use uuid::Uuid;
 
 use super::LegalService;
 use crate::{
     ServiceError,
-    clearance::duplicates::Consequences,
-    kernel::{own_ids::is_own_id, safeguards::Safeguard},
+    clearance::{ClearanceService, duplicates::Consequences},
+    kernel::{Kernel, own_ids::is_own_id, safeguards::Safeguard},
 };
 
 /// Orders whose results are written together.
 const PAGE: usize = 1024;
+/// Sets that are examined at the same time.
+const TASKS: usize = 3;
 
 impl LegalService {
-    /// The counts of each order; `None` if its content is damaged, so that its copies could not be searched for.
+    /// The counts of each order; `None` if its content is damaged, so that the search for its copies is incomplete.
     pub(super) async fn prepare_erasures(
         &self,
         orders: &[ErasureRecord],
@@ -40,22 +45,26 @@ impl LegalService {
         }
         legal.refuse_files(&refused).await?;
 
-        let (since, indexed) = (LeafIndex(self.kernel.log.head().size.0), OnceCell::new());
+        let since = LeafIndex(self.kernel.log.head().size.0);
+        let examiner = Arc::new(Examiner {
+            kernel: Arc::clone(&self.kernel),
+            clearance: Arc::clone(&self.clearance),
+            objections,
+            indexed: OnceCell::new(),
+        });
         let (mut all, mut texts, mut affected, mut has_bans) =
             (Vec::new(), Vec::new(), BTreeSet::new(), false);
         for page in orders.chunks(PAGE) {
-            let examined = in_sets(
-                page.iter()
-                    .map(|it| self.examine_order(it, objections.contains(&it.case), &indexed)),
-            )
-            .await;
+            let examined = examiner.examine_all(page).await?;
             let (mut counted, mut flags, mut records) = (Vec::new(), Vec::new(), Vec::new());
             let mut bans: BTreeMap<Uuid, Vec<Hash>> = BTreeMap::new();
             for (order, examined) in page.iter().zip(examined) {
                 match examined {
                     Ok((counts, found)) => {
-                        all.push(Some(counts));
-                        counted.push((order.ordered, counts));
+                        // A restart destroys it even so, so what was found is written now.
+                        let counts = Some(counts).filter(|_| !found.is_partial);
+                        all.push(counts);
+                        counted.extend(counts.map(|it| (order.ordered, it)));
                         bans.entry(order.case).or_default().extend(found.fingerprints);
                         texts.extend(found.texts);
                         flags.extend(found.flags);
@@ -89,12 +98,64 @@ impl LegalService {
         Ok(all)
     }
 
-    async fn examine_order(
-        &self,
-        order: &ErasureRecord,
-        is_objection: bool,
-        indexed: &OnceCell<()>,
-    ) -> Result<(ErasureCounts, Consequences), ServiceError> {
+    /// Work that was both attested and accepted from this position on: too late for the search, and too early for the bans.
+    async fn accepted_since(&self, since: LeafIndex) -> Result<Vec<Uuid>, ServiceError> {
+        let end = self.kernel.ledger.head().await?.map_or(0, |head| head.size.0);
+        let mut subjects = BTreeSet::new();
+        for from in (since.0..end).step_by(PAGE) {
+            let mut entries = self.kernel.ledger.entries(LeafIndex(from), PAGE as u32).await?;
+            entries.retain(|it| self.kernel.log.service_key(Thumbprint(it.issuer)).is_none());
+            subjects.extend(entries.iter().filter_map(|it| Uuid::from_slice(&it.subject).ok()));
+        }
+        let mut records = self.kernel.records_of(&Vec::from_iter(subjects)).await?;
+        records.retain(|it| {
+            it.last_attested >= Some(since)
+                && it.current_review().is_some_and(|review| review.accepted)
+        });
+        Ok(records.iter().map(|it| it.id).collect())
+    }
+}
+
+/// Reads what the orders of one round are about. It writes nothing but the index.
+struct Examiner {
+    kernel: Arc<Kernel>,
+    clearance: Arc<ClearanceService>,
+    /// The cases in which a third party objects.
+    objections: HashSet<Uuid>,
+    indexed: OnceCell<()>,
+}
+
+type Examined = Result<(ErasureCounts, Consequences), ServiceError>;
+
+impl Examiner {
+    /// Each set is a task, so that they run on several cores.
+    async fn examine_all(
+        self: &Arc<Self>,
+        orders: &[ErasureRecord],
+    ) -> Result<Vec<Examined>, ServiceError> {
+        let (mut tasks, mut results) = (JoinSet::new(), BTreeMap::new());
+        let mut sets = orders.chunks(SET_SIZE).enumerate();
+        loop {
+            while tasks.len() < TASKS
+                && let Some((number, orders)) = sets.next()
+            {
+                let (this, orders) = (Arc::clone(self), orders.to_vec());
+                tasks.spawn(async move {
+                    (number, in_sets(orders.iter().map(|it| this.examine_order(it))).await)
+                });
+            }
+            match tasks.join_next().await {
+                Some(Ok((number, examined))) => drop(results.insert(number, examined)),
+                Some(Err(error)) if error.is_panic() => {
+                    std::panic::resume_unwind(error.into_panic())
+                }
+                Some(Err(_)) => return Err(ServiceError::Busy),
+                None => return Ok(results.into_values().flatten().collect()),
+            }
+        }
+    }
+
+    async fn examine_order(&self, order: &ErasureRecord) -> Examined {
         let counts = match order.counted {
             Some(counts) => counts,
             None => self.count_content(&order.target).await?,
@@ -103,7 +164,12 @@ impl LegalService {
         if is_own_id(order.target.submission) {
             return Ok((counts, Consequences::default()));
         }
-        Ok((counts, self.clearance.consequences_of(order, is_objection, indexed).await?))
+        Ok((
+            counts,
+            self.clearance
+                .consequences_of(order, self.objections.contains(&order.case), &self.indexed)
+                .await?,
+        ))
     }
 
     async fn count_content(
@@ -126,22 +192,5 @@ impl LegalService {
             .unwrap_or_default();
         // One key for each file, and the submission's own.
         Ok(ErasureCounts { keys: files.len() as u64 + 1, objects, payloads })
-    }
-
-    /// Work that was both attested and accepted from this position on: too late for the search, and too early for the bans.
-    async fn accepted_since(&self, since: LeafIndex) -> Result<Vec<Uuid>, ServiceError> {
-        let end = self.kernel.ledger.head().await?.map_or(0, |head| head.size.0);
-        let mut subjects = BTreeSet::new();
-        for from in (since.0..end).step_by(PAGE) {
-            let mut entries = self.kernel.ledger.entries(LeafIndex(from), PAGE as u32).await?;
-            entries.retain(|it| self.kernel.log.service_key(Thumbprint(it.issuer)).is_none());
-            subjects.extend(entries.iter().filter_map(|it| Uuid::from_slice(&it.subject).ok()));
-        }
-        let mut records = self.kernel.records_of(&Vec::from_iter(subjects)).await?;
-        records.retain(|it| {
-            it.last_attested >= Some(since)
-                && it.current_review().is_some_and(|review| review.accepted)
-        });
-        Ok(records.iter().map(|it| it.id).collect())
     }
 }

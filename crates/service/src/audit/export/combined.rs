@@ -111,7 +111,8 @@ impl AuditService {
         let snapshot = self.kernel.position(request.at).await?;
         let (mut listed, ids) = (0, Vec::from_iter(std::mem::take(&mut chosen.submissions)));
         let checked =
-            try_in_sets(ids.iter().map(|id| self.exportable(caller, &scope, *id))).await?;
+            try_in_sets(ids.iter().map(|id| self.exportable(caller, (&scope, request), *id)))
+                .await?;
         for (id, (opened, files)) in ids.iter().zip(checked) {
             if opened < snapshot.head.size.0 {
                 chosen.submissions.insert(*id);
@@ -176,7 +177,7 @@ impl AuditService {
     async fn exportable(
         &self,
         caller: &KeyRecord,
-        scope: &PackScope,
+        (scope, request): (&PackScope, PackRequest),
         id: Uuid,
     ) -> Result<(u64, u64), ServiceError> {
         let found = self.kernel.submission_for(caller, Action::ExportContent, id).await;
@@ -192,6 +193,7 @@ impl AuditService {
             }
             found => found?,
         };
+        request.require_deliverable(&record)?;
         attestry_store::sets::regroup().await;
         let lists = match self.kernel.ledger.manifests_of(id).await.map_err(ServiceError::from) {
             // The pack will name it as unreadable.

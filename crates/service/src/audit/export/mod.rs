@@ -52,6 +52,24 @@ pub struct PackRequest {
 }
 
 impl PackRequest {
+    /// A pack must not take files to a consumer that a release would keep from them.
+    fn require_deliverable(
+        &self,
+        record: &attestry_store::ledger::SubmissionRecord,
+    ) -> Result<(), ServiceError> {
+        if self.natives
+            && self.reader == Reader::Consumer
+            && record.cleared.is_empty()
+            && !record.erased
+        {
+            return Err(scope::refused(format!(
+                "submission {} is not cleared, so a consumer may not have its files; export without files",
+                record.id
+            )));
+        }
+        Ok(())
+    }
+
     /// What is logged of it: for whom, whether the files go along, and what whoever asked says.
     fn note(&self, pack: &str, said: Option<&Line>) -> Result<Line, ServiceError> {
         let files = if self.natives { "with files" } else { crate::kernel::access::WITHOUT_FILES };
@@ -107,7 +125,9 @@ impl AuditService {
         request: PackRequest,
         stated: &Stated,
     ) -> Result<PackContent, ServiceError> {
-        self.kernel.submission_for(caller, Action::ExportContent, submission).await?;
+        let (record, _) =
+            self.kernel.submission_for(caller, Action::ExportContent, submission).await?;
+        request.require_deliverable(&record)?;
         // The position first: that somebody exported is no part of what they export.
         let snapshot = self.kernel.position(request.at).await?;
         let opened = (AccessAct::Export, AccessObject::Record);

@@ -48,7 +48,9 @@ pub(super) fn write(
 ) -> io::Result<()> {
     let (is_production, about) =
         (pack.gathering.is_production(), std::mem::take(&mut pack.chosen.about));
+    let matter = pack.matter.take();
     let writer = Writer {
+        matter,
         natives: Natives::new(service, runtime, is_production)?,
         service,
         runtime,
@@ -71,6 +73,7 @@ struct Writer<'a, W: Write> {
     runtime: &'a Handle,
     pack: &'a CombinedPack,
     about: attestry_export::combined::About,
+    matter: Option<crate::legal::cases::response::Matter>,
     archive: PackWriter<W>,
     natives: Natives<'a>,
     load_file: String,
@@ -97,8 +100,12 @@ impl<W: Write> Writer<'_, W> {
         }
         self.write_other()?;
         self.write_own_evidence()?;
-        if let Some(matter) = &self.pack.matter {
-            self.service.write_matter(matter, self.index(), &mut self.archive, self.runtime)?;
+        if let Some(mut matter) = self.matter.take() {
+            let reason = "INCOMPLETE: its stored data cannot be read, so this package lacks its record and its files";
+            matter.response.withheld.extend(
+                unreadable.iter().map(|id| [format!("Submission {id}"), reason.to_owned()]),
+            );
+            self.service.write_matter(&matter, self.index(), &mut self.archive, self.runtime)?;
         }
         let mut index = self.index();
         let as_of = self.pack.gathering.as_of;

@@ -1,7 +1,7 @@
 //! What an erasure means for other submissions: the erased files are banned from new ones, and those that have them
 //! already are flagged. A legal officer can lift a ban.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 use attestry_proof::{
     hash::Hash,
@@ -68,6 +68,8 @@ pub(crate) struct Consequences {
     /// Their copies in other submissions.
     pub flags: Vec<FlaggedFile>,
     pub records: Vec<Safeguard>,
+    /// Whether the search was made without the file lists, and may have missed copies.
+    pub is_partial: bool,
 }
 
 impl ClearanceService {
@@ -79,14 +81,19 @@ impl ClearanceService {
         is_objection: bool,
         indexed: &tokio::sync::OnceCell<()>,
     ) -> Result<Consequences, ServiceError> {
-        let bannable = if is_objection { self.bannable(&order.target).await? } else { Vec::new() };
+        let (bannable, known) = if is_objection {
+            self.bannable_and_contents(&order.target).await?
+        } else {
+            (Vec::new(), None)
+        };
         let fingerprints = self.intake.file_fingerprints(&bannable).await?;
         if self.intake.duplicates().is_none() {
             return Ok(Consequences { fingerprints, ..Consequences::default() });
         }
         regroup().await;
         let reach = Reach::of_erasure(is_objection);
-        let (contents, files) = self.files_to_compare((&order.target, &bannable), reach).await?;
+        let (contents, files) =
+            self.files_to_compare((&order.target, &bannable), known, reach).await?;
         let id = order.target.submission;
         if !files.is_empty() {
             // A copy that is indexed later would stay cleared.
@@ -108,7 +115,7 @@ impl ClearanceService {
         let records = self
             .ban_records((order.case, id, None), &fingerprints, texts.clone(), &holders)
             .await?;
-        Ok(Consequences { fingerprints, texts, flags, records })
+        Ok(Consequences { fingerprints, texts, flags, records, is_partial: contents.is_damaged })
     }
 
     /// The journal records that recognize banned or claimed files, because a restore may lose the files themselves.
@@ -148,7 +155,15 @@ impl ClearanceService {
         &self,
         target: &ConcernedSubmission,
     ) -> Result<Vec<Hash>, ServiceError> {
-        let submission = target.submission;
+        Ok(self.bannable_and_contents(target).await?.0)
+    }
+
+    /// Also returns the submission's contents, if the lists that were read can only be its current ones.
+    async fn bannable_and_contents(
+        &self,
+        target: &ConcernedSubmission,
+    ) -> Result<(Vec<Hash>, Option<Contents>), ServiceError> {
+        let (submission, mut contents, mut sizes) = (target.submission, None, HashMap::new());
         let mut files: BTreeSet<Hash> = match &target.files {
             Some(files) => files.iter().copied().collect(),
             None if self.is_destroyed(submission).await? => BTreeSet::new(),
@@ -157,10 +172,30 @@ impl ClearanceService {
                     BTreeSet::from_iter(self.kernel.vault.content_of(submission).await?.0);
                 let mut request = BTreeSet::new();
                 regroup().await;
-                for stored in self.kernel.ledger.manifests_of(submission).await? {
-                    let Some(list) = self.list_if_stored(submission, stored.openings).await? else {
-                        continue;
+                sizes = self.kernel.vault.known_sizes(submission).await?;
+                let is_complete = self
+                    .kernel
+                    .ledger
+                    .submission(submission)
+                    .await?
+                    .is_some_and(|it| it.facts().is_complete);
+                let lists = self.kernel.ledger.manifests_of(submission).await?;
+                contents = (is_complete
+                    && matches!(&lists[..], [one, other] if one.role != other.role))
+                .then(Contents::default);
+                for stored in lists {
+                    let list = match self.list_if_stored(submission, stored.openings).await {
+                        Err(error) if error.is_damage() => {
+                            let known =
+                                Box::pin(self.contents_without_lists(submission, &error)).await?;
+                            files.retain(|file| known.work.contains_key(file));
+                            contents = Some(known);
+                            break;
+                        }
+                        list => list?,
                     };
+                    let Some(list) = list else { continue };
+                    contents.iter_mut().for_each(|it| it.add(&list));
                     for file in list.files() {
                         if is_common(&file.path) {
                             files.remove(&file.sha256);
@@ -180,16 +215,23 @@ impl ClearanceService {
             }
         };
         for file in files.clone() {
-            let stored = self.kernel.vault.file_record(submission, file).await?;
-            if stored.is_none_or(|stored| stored.size < DISTINCTIVE_BYTES_MIN) {
+            let size = match sizes.get(&file) {
+                Some(size) => Some(*size),
+                None => self.kernel.vault.file_record(submission, file).await?.map(|it| it.size),
+            };
+            if size.is_none_or(|size| size < DISTINCTIVE_BYTES_MIN) {
                 files.remove(&file);
             }
         }
-        Ok(Vec::from_iter(files))
+        Ok((Vec::from_iter(files), contents))
     }
 
     /// Whether enough other people have a file in work that no case is about.
-    async fn is_template(&self, submission: Uuid, file: Hash) -> Result<bool, ServiceError> {
+    pub(super) async fn is_template(
+        &self,
+        submission: Uuid,
+        file: Hash,
+    ) -> Result<bool, ServiceError> {
         let holders = self.intake.some_listing(file, TEMPLATE_SAMPLE).await?;
         if holders.len() <= TEMPLATE_USERS_MIN {
             return Ok(false);
@@ -217,9 +259,13 @@ impl ClearanceService {
     async fn files_to_compare(
         &self,
         (target, bannable): (&ConcernedSubmission, &[Hash]),
+        known: Option<Contents>,
         reach: Reach,
     ) -> Result<(Contents, Vec<Hash>), ServiceError> {
-        let contents = self.contents_of(target.submission).await?;
+        let contents = match known {
+            Some(contents) => contents,
+            None => Box::pin(self.contents_of(target.submission)).await?,
+        };
         regroup().await;
         let mut sizes = contents.work.clone();
         sizes.extend(
@@ -283,9 +329,13 @@ impl ClearanceService {
         is_objection: bool,
         claim: Option<(Uuid, &mut Vec<Safeguard>)>,
     ) -> Result<BTreeSet<(Uuid, Hash)>, ServiceError> {
-        let bannable = if is_objection { self.bannable(target).await? } else { Vec::new() };
+        let (bannable, known) = if is_objection {
+            self.bannable_and_contents(target).await?
+        } else {
+            (Vec::new(), None)
+        };
         let reach = Reach::of_erasure(is_objection);
-        let (contents, files) = self.files_to_compare((target, &bannable), reach).await?;
+        let (contents, files) = self.files_to_compare((target, &bannable), known, reach).await?;
         let examined = self.examine((target.submission, &contents), &files, reach).await?;
         let erased = Erased { contents: &contents, bannable: &bannable, examined: &examined };
         let copies = self.copies_of(target, is_objection, erased).await?;

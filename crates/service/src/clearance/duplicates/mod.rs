@@ -50,9 +50,24 @@ pub(crate) struct Contents {
     work: BTreeMap<Hash, u64>,
     /// Sizes of the task request's files.
     request: BTreeMap<Hash, u64>,
+    /// Whether the lists could not be read, so that every stored file counts as work.
+    is_damaged: bool,
 }
 
 impl Contents {
+    fn add(&mut self, list: &attestry_proof::manifest::Manifest) {
+        for file in list.files() {
+            self.paths.insert(file.sha256, file.path.clone());
+            let least = if is_archive(&file.path) { DISTINCTIVE_BYTES_MIN } else { 0 };
+            if list.role() == Role::Request {
+                self.request.insert(file.sha256, file.size.max(least));
+            } else if file.size > 0 && !is_common(&file.path) {
+                self.work.insert(file.sha256, file.size.max(least));
+            }
+        }
+        self.work.retain(|file, _| !self.request.contains_key(file));
+    }
+
     /// The files that make two deliverables duplicates; empty if they are not.
     fn shared_with(&self, other: &Self) -> Vec<Hash> {
         let shared = self.work.iter().filter(|(file, _)| other.work.contains_key(file));
@@ -249,9 +264,11 @@ impl ClearanceService {
             let Some(stored) = self.kernel.ledger.manifest(submission, *commitment).await? else {
                 continue;
             };
-            let Some(list) = self.list_if_stored(submission, stored.openings).await? else {
-                continue;
+            let list = match self.list_if_stored(submission, stored.openings).await {
+                Err(error) if error.is_damage() => return Ok(*index),
+                list => list?,
             };
+            let Some(list) = list else { continue };
             if list.files().iter().any(|file| files.contains(&file.sha256)) {
                 return Ok(*index);
             }
@@ -274,7 +291,31 @@ impl ClearanceService {
         if self.is_destroyed(submission).await? {
             return Ok(Contents::default());
         }
-        self.contents(submission, &self.kernel.statements_about(submission).await?).await
+        let read = async {
+            self.contents(submission, &self.kernel.statements_about(submission).await?).await
+        };
+        match read.await {
+            Err(error) if error.is_damage() => {
+                Box::pin(self.contents_without_lists(submission, &error)).await
+            }
+            contents => contents,
+        }
+    }
+
+    /// The keys and the index still recognize copies of a damaged submission, which must not stop work on those.
+    async fn contents_without_lists(
+        &self,
+        submission: Uuid,
+        error: &ServiceError,
+    ) -> Result<Contents, ServiceError> {
+        tracing::warn!(%submission, %error, "its file lists cannot be read; run attestry fsck --files");
+        let mut work = BTreeMap::new();
+        for (file, size) in self.kernel.vault.known_sizes(submission).await? {
+            if size > 0 && !self.is_template(submission, file).await? {
+                work.insert(file, size);
+            }
+        }
+        Ok(Contents { work, is_damaged: true, ..Contents::default() })
     }
 
     pub(crate) async fn is_destroyed(&self, submission: Uuid) -> Result<bool, ServiceError> {
@@ -298,17 +339,8 @@ impl ClearanceService {
             let Some(list) = self.list_if_stored(submission, stored.openings).await? else {
                 continue;
             };
-            for file in list.files() {
-                contents.paths.insert(file.sha256, file.path.clone());
-                let least = if is_archive(&file.path) { DISTINCTIVE_BYTES_MIN } else { 0 };
-                if list.role() == Role::Request {
-                    contents.request.insert(file.sha256, file.size.max(least));
-                } else if file.size > 0 && !is_common(&file.path) {
-                    contents.work.insert(file.sha256, file.size.max(least));
-                }
-            }
+            contents.add(&list);
         }
-        contents.work.retain(|file, _| !contents.request.contains_key(file));
         Ok(contents)
     }
 

@@ -207,6 +207,7 @@ impl LegalService {
             return Err(nothing_erased(case));
         }
         findings.quarantined = quarantined;
+        findings.is_unfinished = record.state == CaseState::Remediating;
         if erasures.is_empty() {
             Box::pin(self.add_quarantine(case, &mut proof, &mut signed, &mut findings)).await?;
         }
