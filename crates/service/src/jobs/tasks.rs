@@ -94,18 +94,30 @@ impl Service {
         })
     }
 
-/// A large erasure takes long. Withdrawals and holds that come meanwhile must still take effect.
-async fn follow_cases_without_delaying_recalls(&self) -> Result<(), ServiceError> {
-const PAUSE: std::time::Duration = std::time::Duration::from_millis(900);
-let ended = tokio_util::sync::CancellationToken::new();
-let following = async { let _ends = ended.drop_guard_ref(); self.legal.follow_cases().await };
-let recall = || async {
-Box::pin(self.legal.open_withdrawal_cases()).await?;
-if !Box::pin(self.clearance.publish_due()).await? { Box::pin(self.releases.notify_consumers()).await?; }
-Ok::<_, ServiceError>(()) };
-let recalling = async { while tokio::time::timeout(PAUSE, ended.cancelled()).await.is_err() {
-if let Err(error) = recall().await { setback::note("withdrawals and holds could not be followed", &error); } } };
-tokio::join!(following, recalling).0 }
+    /// A large erasure takes long. Withdrawals and holds that come meanwhile must still take effect.
+    async fn follow_cases_without_delaying_recalls(&self) -> Result<(), ServiceError> {
+        const PAUSE: std::time::Duration = std::time::Duration::from_millis(900);
+        let ended = tokio_util::sync::CancellationToken::new();
+        let following = async {
+            let _ends = ended.drop_guard_ref();
+            self.legal.follow_cases().await
+        };
+        let recall = || async {
+            Box::pin(self.legal.open_withdrawal_cases()).await?;
+            if !Box::pin(self.clearance.publish_due()).await? {
+                Box::pin(self.releases.notify_consumers()).await?;
+            }
+            Ok::<_, ServiceError>(())
+        };
+        let recalling = async {
+            while tokio::time::timeout(PAUSE, ended.cancelled()).await.is_err() {
+                if let Err(error) = recall().await {
+                    setback::note("withdrawals and holds could not be followed", &error);
+                }
+            }
+        };
+        tokio::join!(following, recalling).0
+    }
 }
 
 pub(super) struct CatchUp;
