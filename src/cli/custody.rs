@@ -76,7 +76,9 @@ async fn fetch(arguments: &Arguments) -> Result<(Chain, Vec<RecordInfo>, Vec<Use
 async fn fetch_graders(client: &Client, submission: Uuid) -> Result<Vec<UseInfo>, Failure> {
     let mut uses = match client.lineage(submission).await {
         Ok(lineage) => lineage.uses,
-        Err(failure) if failure.status().is_some_and(|it| [403, 404].contains(&it.as_u16())) => Vec::new(),
+        Err(failure) if failure.status().is_some_and(|it| [403, 404].contains(&it.as_u16())) => {
+            Vec::new()
+        }
         Err(failure) => return Err(failure),
     };
     uses.retain(|it| names_grader(&it.kind, &it.run, &it.model));

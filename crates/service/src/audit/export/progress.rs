@@ -10,6 +10,7 @@ use uuid::Uuid;
 use super::CombinedPack;
 use crate::kernel::sync::Mutex;
 
+/// Evaluated at compile time, so it cannot panic.
 const EXPORTS_KEPT: NonZeroUsize = NonZeroUsize::new(256).unwrap();
 
 /// The state of one export.
