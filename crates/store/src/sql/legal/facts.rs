@@ -48,7 +48,8 @@ fn holds_on() -> [String; 4] {
 }
 
 /// Spares the four searches while no hold is in force. The comparison selects the index of active holds.
-const ANY_HOLD: &str = "EXISTS (SELECT 1 FROM holds WHERE released_index IS NULL AND holds.program >= '')";
+const ANY_HOLD: &str =
+    "EXISTS (SELECT 1 FROM holds WHERE released_index IS NULL AND holds.program >= '')";
 
 /// A holder's other keys are not looked up while no contractor is held.
 const IF_ANY: &str =
