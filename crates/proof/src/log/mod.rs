@@ -13,6 +13,7 @@ pub mod edge;
 pub mod note;
 pub mod proof_file;
 pub mod range;
+mod recent_nodes;
 mod subtree;
 mod text;
 pub mod tile;

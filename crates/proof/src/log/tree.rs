@@ -6,6 +6,7 @@
 //! somebody signed together with the root.
 
 use crate::hash::{Hash, empty_root, node_hash};
+use crate::log::recent_nodes;
 use crate::log::subtree::{self, Subtree};
 use crate::size::{LeafIndex, TreeSize};
 
@@ -122,8 +123,8 @@ pub fn root_from_inclusion(
     let climb = Climb::new(index.0, size.0 - 1);
     climb.check_length(path.len(), 0)?;
     Ok(path.iter().zip(climb.sides()).fold(*leaf, |node, (sibling, side)| match side {
-        Side::Left => node_hash(sibling, &node),
-        Side::Right => node_hash(&node, sibling),
+        Side::Left => recent_nodes::parent(sibling, &node),
+        Side::Right => recent_nodes::parent(&node, sibling),
     }))
 }
 
