@@ -52,6 +52,10 @@ impl Glyph {
     }
 
     pub fn bounds(&self) -> Rect {
+        // Two corners are enough for upright text.
+        if self.along.1 == 0.0 && self.up.0 == 0.0 {
+            return Rect::of(&[self.point(0.0, -0.2), self.point(1.0, 0.8)]);
+        }
         Rect::of(&[
             self.point(0.0, -0.2),
             self.point(1.0, -0.2),
@@ -241,5 +245,13 @@ impl Canvas {
 
     pub fn text_of(&self, glyph: &Glyph) -> &str {
         self.text.get(glyph.start as usize..glyph.end as usize).unwrap_or_default()
+    }
+
+    /// Whether a glyph's text is empty or only white space.
+    pub(crate) fn is_blank(&self, glyph: &Glyph) -> bool {
+        match self.text.as_bytes().get(glyph.start as usize..glyph.end as usize) {
+            Some([byte @ b' '..=b'~']) => *byte == b' ',
+            _ => self.text_of(glyph).trim().is_empty(),
+        }
     }
 }

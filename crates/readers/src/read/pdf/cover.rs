@@ -201,7 +201,7 @@ impl Question<'_> {
                 Some(_) => Standing::Covered,
             };
         }
-        if self.canvas.text_of(glyph).trim().is_empty() {
+        if self.canvas.is_blank(glyph) {
             return Standing::Seen;
         }
         if glyph.is_clipped || !self.shown.holds(middle) {
@@ -306,9 +306,7 @@ impl Question<'_> {
 fn under_text(canvas: &Canvas, shown: Rect, sight: &mut Sight) {
     let glyphs = canvas.glyphs.iter().zip(&sight.standings);
     let is_seen: Vec<bool> = glyphs
-        .map(|(glyph, standing)| {
-            *standing == Standing::Seen && !canvas.text_of(glyph).trim().is_empty()
-        })
+        .map(|(glyph, standing)| *standing == Standing::Seen && !canvas.is_blank(glyph))
         .collect();
     if !may_lie_under(canvas, &is_seen) {
         return;
@@ -401,9 +399,7 @@ impl Run {
 fn words(canvas: &Canvas, first: usize, last: usize) -> (usize, usize) {
     let joins = |one: usize, other: usize| {
         let pair = canvas.glyphs.get(one).zip(canvas.glyphs.get(other));
-        pair.is_some_and(|(one, other)| {
-            one.show == other.show && !canvas.text_of(other).trim().is_empty()
-        })
+        pair.is_some_and(|(one, other)| one.show == other.show && !canvas.is_blank(other))
     };
     let (mut first, mut last) = (first, last);
     while first > 0 && joins(first, first - 1) {

@@ -105,18 +105,24 @@ impl Looked {
         let mut last: Option<&Glyph> = None;
         for (glyph, standing) in self.canvas.glyphs.iter().zip(&self.sight.standings) {
             let text = self.canvas.text_of(glyph);
-            let gap = last.map_or(Gap::Line, |last| gap(last, glyph));
-            // The digits of one number may stand in separate boxes.
-            let is_number = text.starts_with(char::is_numeric)
-                && runs.last().is_some_and(|run| run.text.trim_end().ends_with(char::is_numeric));
-            let is_column = !is_number && last.is_some_and(|last| is_column_gap(last, glyph));
-            last = Some(glyph);
-            if text.trim().is_empty() {
+            let before = last.replace(glyph);
+            if self.canvas.is_blank(glyph) {
                 if let Some(run) = runs.last_mut().filter(|run| !run.text.ends_with(' ')) {
                     run.text.push(' ');
                 }
                 continue;
             }
+            let gap = before.map_or(Gap::Line, |last| gap(last, glyph));
+            // The digits of one number may stand in separate boxes.
+            let is_number = || {
+                text.starts_with(char::is_numeric)
+                    && runs
+                        .last()
+                        .is_some_and(|run| run.text.trim_end().ends_with(char::is_numeric))
+            };
+            let is_column = matches!(gap, Gap::Space)
+                && !is_number()
+                && before.is_some_and(|last| is_column_gap(last, glyph));
             let joins = runs.last().is_some_and(|run| run.standing == *standing);
             match (runs.last_mut(), gap) {
                 (Some(run), Gap::None) if joins => run.text.push_str(text),

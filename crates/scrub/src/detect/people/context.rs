@@ -331,7 +331,7 @@ static PHRASES: LazyLock<HashMap<&str, Vec<(&str, Entity)>>> = LazyLock::new(|| 
 /// Whether a line ends a letter, such as `Kind regards,`.
 pub(crate) fn is_closing(line: &str) -> bool {
     let line = line.trim().trim_end_matches([',', '.', '!', ':']);
-    if line.len() >= 40 || line.split(' ').count() >= 6 {
+    if line.len() >= 40 || line.bytes().filter(|byte| *byte == b' ').count() >= 5 {
         return false;
     }
     if !line.is_ascii() {

@@ -66,16 +66,18 @@ fn small(lexicon: &Lexicon, line: &str) -> Option<String> {
         let is_next = start == name_end.wrapping_add(1);
         let is_street = has_digit && is_next && class & STREET != 0;
         // A surname alone is more often a word that no list holds.
-        let is_sure = class & (NAMES & !SURNAME) != 0
-            || is_next
-            || matches!(context::before(&line[..start]), Some(Entity::Person));
+        let is_sure = || {
+            class & (NAMES & !SURNAME) != 0
+                || is_next
+                || matches!(context::before(&line[..start]), Some(Entity::Person))
+        };
         let follows = || {
             let next = line[end..].trim_start_matches(' ');
             let next = next.split(|c: char| !c.is_alphanumeric()).next().unwrap_or_default();
             next.len() > 2 && lexicon.of(next) & (SURNAME | STREET | LEGAL) != 0
         };
         let is_name =
-            class & NAMES != 0 && class & COMMON == 0 && (is_sure || follows()) || is_street;
+            class & NAMES != 0 && class & COMMON == 0 && (is_sure() || follows()) || is_street;
         // An unknown word after one that only a name follows.
         let is_told = class == 0
             && word.len() > 3
