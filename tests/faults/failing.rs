@@ -249,6 +249,40 @@ async fn a_guard_that_fails_stops_the_log() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_next_batch_commits_during_a_guard_write_and_neither_has_a_receipt_before_it() {
+    use std::sync::atomic::Ordering::SeqCst;
+    for fault in [None, Some(GuardFault::BeforeWrite), Some(GuardFault::AfterWrite)] {
+        let (workshop, client) = new_log().await;
+        let bench = Bench::open(&workshop).await;
+        let (before, statements, mut requests) =
+            (bench.service.log().head(), client.fresh(2), Vec::new());
+        bench.guard.is_paused.store(true, SeqCst);
+        for (size, statement) in (before.size.0 + 1..).zip(&statements) {
+            let mut request = Box::pin(bench.service.register(&statement.bytes));
+            let committed = async {
+                while bench.service.ledger().head().await.unwrap().unwrap().size.0 < size {}
+            };
+            tokio::select! {
+                answer = &mut request => panic!("answered too early: {answer:?}"),
+                in_time = tokio::time::timeout(TIMEOUT, committed) => in_time.unwrap(),
+            }
+            requests.push(request);
+        }
+        assert_eq!(bench.service.log().head(), before);
+        if let Some(fault) = fault {
+            bench.guard.fail_next(fault);
+        }
+        bench.guard.is_paused.store(false, SeqCst);
+        for request in requests {
+            assert_eq!(request.await.is_ok(), fault.is_none());
+        }
+        bench.close().await;
+        Bench::open(&workshop).await.close().await;
+        assert_eq!(workshop.require_clean().await.size, before.size.0 + 2);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_receipt_signer_that_fails_stops_the_log() {
     survive("receipt signer", |bench| bench.receipt.set_unavailable(true), Then::Stops).await;
 }

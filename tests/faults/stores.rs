@@ -392,11 +392,13 @@ pub enum GuardFault {
 pub struct FaultyGuard<G> {
     inner: G,
     fault: Mutex<Option<GuardFault>>,
+    /// Writes wait while this is set.
+    pub is_paused: AtomicBool,
 }
 
 impl<G: Guard> FaultyGuard<G> {
     pub fn new(inner: G) -> Self {
-        Self { inner, fault: Mutex::default() }
+        Self { inner, fault: Mutex::default(), is_paused: AtomicBool::new(false) }
     }
 
     /// The next head meets this fault.
@@ -423,6 +425,9 @@ impl<G: Guard> Guard for FaultyGuard<G> {
     }
 
     fn record(&self, head: Head) -> Result<(), GuardError> {
+        while self.is_paused.load(Ordering::SeqCst) {
+            std::thread::sleep(std::time::Duration::from_millis(2));
+        }
         match self.fault.lock().unwrap().take() {
             None => self.inner.record(head),
             Some(GuardFault::BeforeWrite) => Err(GuardError::Failed),

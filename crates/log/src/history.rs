@@ -241,7 +241,7 @@ impl Shared {
         stopped
     }
 
-    /// A local guard is called in place, so only from the sequencer's own thread and while opening. Its failure stops
+    /// A local guard is called in place, so only from the sequencer's own threads and while opening. Its failure stops
     /// the log, because what is on its disk is then unknown.
     async fn ask_guard<T: Send + 'static>(
         &self,

@@ -7,7 +7,6 @@ use attestry_platform::{
     clock::Clock,
     entropy::Entropy,
     keys::{LogSigners, SignError},
-    thread::OwnThread,
 };
 use attestry_proof::{
     log::{
@@ -281,8 +280,7 @@ impl Open {
         }
         let checkpoints = watch::Sender::new(Arc::new(publisher::sign(&shared, head)?));
         let (queue, waiting) = mpsc::channel(QUEUE_ENTRIES);
-        let sequencing = sequencer::run(Arc::clone(&shared), waiting);
-        let sequencer = OwnThread::run("sequencer", sequencing).map_err(OpenError::Thread)?;
+        let sequencer = sequencer::start(&shared, waiting).map_err(OpenError::Thread)?;
         let publisher =
             tokio::spawn(publisher::run(Arc::downgrade(&shared), heads, checkpoints.clone()));
         Ok(Log { shared, queue, checkpoints, sequencer, publisher })

@@ -1,8 +1,12 @@
 //! Group commit with natural batching: the next batch is whatever queued while the last one was
 //! being committed.
+//!
+//! Two threads overlap the syncs: one commits a batch to the ledger while the other writes the batch before it to the guard.
+//! A batch's own syncs stay in order, because a guard that is ahead of its ledger would look like a rollback after a crash.
 
 use std::{sync::Arc, time::Duration};
 
+use attestry_platform::thread::OwnThread;
 use attestry_proof::{cose::receipt::RootSignature, log::edge::Growth, size::LeafIndex};
 use attestry_store::ledger::{
     AppendError, Appended, BATCH_ENTRIES_MAX, Candidate, Head, Outcome, StoreError,
@@ -40,11 +44,34 @@ impl Waiting {
     }
 }
 
-/// Runs until every sender is gone or the log stops.
-pub(super) async fn run(shared: Arc<Shared>, mut queue: Queue) {
-    let _ending = Ending(Arc::clone(&shared));
+/// A batch after its commit, with the number of candidates of each group that waits for it.
+struct Committed {
+    appended: Result<Appended, LogError>,
+    answers: Vec<(usize, oneshot::Sender<Answer>)>,
+}
+
+/// Starts both threads. They run until every sender is gone or the log stops, and the returned one ends last.
+pub(super) fn start(shared: &Arc<Shared>, queue: Queue) -> std::io::Result<OwnThread> {
+    let (committed, unacknowledged) = mpsc::channel(1);
+    let acknowledger =
+        OwnThread::run("acknowledger", acknowledge_all(Arc::clone(shared), unacknowledged))?;
+    let shared = Arc::clone(shared);
+    OwnThread::run("sequencer", async move {
+        // Dropped after `_ending`, so that whoever still waits finds the reason.
+        let (mut queue, committed) = (queue, committed);
+        let _ending = Ending(Arc::clone(&shared));
+        commit_all(&shared, &mut queue, &committed).await;
+        drop(committed);
+        acknowledger.ended().await;
+    })
+}
+
+async fn commit_all(shared: &Arc<Shared>, queue: &mut Queue, committed: &mpsc::Sender<Committed>) {
     let mut left_over = None;
-    while let Some(mut waiting) = next_batch(&mut queue, &mut left_over).await {
+    // Reserved first, so that the ledger is at most two batches ahead, and batches grow while the guard is slow.
+    while let Ok(turn) = committed.reserve().await
+        && let Some(mut waiting) = next_batch(queue, &mut left_over).await
+    {
         if shared.guard.is_shared() {
             // A job that lost its lease must not write later. Another node does its work.
             waiting.retain(|one| !one.answer.is_closed());
@@ -57,18 +84,25 @@ pub(super) async fn run(shared: Arc<Shared>, mut queue: Queue) {
             answers.push((group.candidates.len(), group.answer));
             candidates.extend(group.candidates);
         }
-        metrics::gauge!("attestry_batch_pending_entries").set(candidates.len() as f64);
-        let results = commit(&shared, &queue, &candidates).await;
-        metrics::gauge!("attestry_batch_pending_entries").set(0.0);
-        let outcome = if results.is_ok() { "committed" } else { "failed" };
-        metrics::counter!("attestry_batches_total", "outcome" => outcome).increment(1);
-        let stopped = matches!(&results, Err(LogError::Stopped(_)));
-        deliver(results, answers);
-        if stopped {
-            // Dropping the queue fails everybody who still waits: with the reason, not with
-            // silence.
+        metrics::gauge!("attestry_batch_pending_entries").increment(candidates.len() as f64);
+        let appended = commit(shared, queue, &candidates).await;
+        let is_stopped = matches!(appended, Err(LogError::Stopped(_)));
+        turn.send(Committed { appended, answers });
+        if is_stopped {
             return;
         }
+    }
+}
+
+async fn acknowledge_all(shared: Arc<Shared>, mut batches: mpsc::Receiver<Committed>) {
+    let _ending = Ending(Arc::clone(&shared));
+    while let Some(Committed { appended, answers }) = batches.recv().await {
+        let results = acknowledge(&shared, appended).await;
+        let entries: usize = answers.iter().map(|(count, _)| count).sum();
+        metrics::gauge!("attestry_batch_pending_entries").decrement(entries as f64);
+        let outcome = if results.is_ok() { "committed" } else { "failed" };
+        metrics::counter!("attestry_batches_total", "outcome" => outcome).increment(1);
+        deliver(results, answers);
     }
 }
 
@@ -103,13 +137,23 @@ impl Drop for Ending {
 
 type BatchResult = Result<Vec<Result<Placed, LogError>>, LogError>;
 
-async fn commit(shared: &Arc<Shared>, queue: &Queue, candidates: &[Candidate]) -> BatchResult {
+async fn commit(
+    shared: &Arc<Shared>,
+    queue: &Queue,
+    candidates: &[Candidate],
+) -> Result<Appended, LogError> {
     shared.refuse_if_stopped()?;
     shared.require_guard().await?;
     metrics::histogram!("attestry_batch_entries").record(candidates.len() as f64);
     let started = std::time::Instant::now();
     let appended = append(shared, queue, candidates).await?;
     metrics::histogram!("attestry_batch_commit_seconds").record(started.elapsed());
+    Ok(appended)
+}
+
+async fn acknowledge(shared: &Shared, appended: Result<Appended, LogError>) -> BatchResult {
+    let appended = appended?;
+    shared.refuse_if_stopped()?;
     let Some(growth) = appended.growth else {
         return Ok(appended.outcomes.into_iter().map(|outcome| place(outcome, None)).collect());
     };
