@@ -19,7 +19,7 @@ use super::{KeysError, StoredPart, Vault, VaultError};
 const OBJECTS_PER_QUESTION: usize = 65_536;
 /// Submissions whose objects are deleted at the same time, and whose records go in one transaction: others write between
 /// those.
-const SUBJECTS_AT_ONCE: usize = 1024;
+const SUBJECTS_AT_ONCE: usize = 512;
 
 impl Vault {
     /// Destroys the submission's key and with it every payload, file and object key under it; then

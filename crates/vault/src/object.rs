@@ -168,11 +168,13 @@ fn is_staged(name: &str) -> bool {
 #[derive(Clone)]
 pub(super) struct Objects {
     store: Arc<dyn ObjectStore>,
+    /// Reads of opened files. Each takes a thread, and the store's own limit does not count them.
+    file_reads: Arc<tokio::sync::Semaphore>,
 }
 
 impl Objects {
     pub(super) fn new(store: Arc<dyn ObjectStore>) -> Self {
-        Self { store }
+        Self { store, file_reads: Arc::new(tokio::sync::Semaphore::new(LOCAL_CALLS_MAX / 2)) }
     }
 
     /// Writes a whole small part.
@@ -252,6 +254,8 @@ impl Objects {
         match self.store.get_opts(path, options).await {
             Ok(result) => {
                 let found = result.meta.size;
+                let is_file = matches!(result.payload, object_store::GetResultPayload::File(..));
+                let _turn = if is_file { self.file_reads.acquire().await.ok() } else { None };
                 Ok((result.bytes().await.map_err(failed)?, found))
             }
             Err(error) => {

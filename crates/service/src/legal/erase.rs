@@ -45,6 +45,8 @@ use crate::{
 const PAGE: u32 = 10_000;
 /// Seconds after which an order that could not be carried out is tried again.
 const RETRY_AFTER_S: i64 = 60;
+/// Submissions whose payloads are overwritten in one transaction, which every append waits for.
+const FORGOTTEN_AT_ONCE: usize = 128;
 /// Statements in flight at once.
 const STATEMENTS_AT_ONCE: usize = 512;
 /// Days after which no backup of the keyring or of the key-encryption keys may exist any more; see
@@ -355,7 +357,7 @@ impl LegalService {
         let partly: Vec<Uuid> = partly.map(|target| target.submission).collect();
         self.intake.forget_texts(&partly).await?;
         Box::pin(self.index_items(Duration::ZERO)).await?;
-        for some in whole.chunks(STATEMENTS_AT_ONCE) {
+        for some in whole.chunks(FORGOTTEN_AT_ONCE) {
             self.kernel.ledger.legal().forget_content(some).await?;
         }
         self.kernel.ledger.legal().settle().await?;

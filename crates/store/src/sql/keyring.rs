@@ -188,9 +188,8 @@ impl SqlKeyring {
     /// Every lesser checkpoint leaves old page images, and the keys in them, in the log file.
     async fn empty_log(&self) -> Result<(), KeyringError> {
         // PostgreSQL keeps old rows. They become useless when the key-encryption key that wraps them is destroyed.
-        if self.writer.sqlite().is_none() {
-            return Ok(());
-        }
+        let Some(writer) = self.writer.sqlite() else { return Ok(()) };
+        crate::sqlite::checkpoint::copy_if_long(writer).await?;
         let row = db::query("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(&self.writer).await?;
         let busy: i64 = row.try_get(0)?;
         if busy == 0 { Ok(()) } else { Err(KeyringError::NotSettled) }

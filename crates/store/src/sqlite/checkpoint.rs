@@ -92,6 +92,16 @@ async fn copy_beside(options: SqliteConnectOptions) {
     let _closed = connection.close().await;
 }
 
+/// Copies a long log on another connection, so that emptying it keeps the writer only briefly.
+pub(crate) async fn copy_if_long(writer: &sqlx::SqlitePool) -> Result<(), sqlx::Error> {
+    let (_, pages, copied): (i64, i64, i64) =
+        sqlx::query_as("PRAGMA wal_checkpoint(NOOP)").fetch_one(writer).await?;
+    if pages - copied >= SHORT_PAGES {
+        copy_beside((*writer.connect_options()).clone().create_if_missing(false)).await;
+    }
+    Ok(())
+}
+
 /// Waits for copies in the background. The last connection to close removes the log.
 pub(crate) async fn finished() {
     drop(COPYING.write().await);

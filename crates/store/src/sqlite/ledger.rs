@@ -5,6 +5,7 @@ use std::path::Path;
 use attestry_proof::format::FormatVersion;
 use sqlx::SqlitePool;
 
+use super::submission_order;
 use super::{
     migrations,
     pool::{self, PoolRole},
@@ -52,6 +53,10 @@ async fn upgrade(writer: &SqlitePool) -> Result<(), StoreError> {
             && noted == 0
         {
             sqlx::query(note).execute(writer).await?;
+        }
+        if last <= submission_order::STEP {
+            steps.run_to(submission_order::STEP, writer).await?;
+            submission_order::copy(writer).await?;
         }
     }
     Ok(steps.run(writer).await?)

@@ -65,6 +65,8 @@ pub(crate) fn ledger() -> Migrator {
         "0045_named_party",
         "0046_decisions",
         "0047_ban_order",
+        "0048_submission_order",
+        "0049_submissions_ordered",
     )
 }
 

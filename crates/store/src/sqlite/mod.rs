@@ -8,3 +8,4 @@ pub mod ledger;
 pub(crate) mod migrations;
 pub mod pool;
 pub(crate) mod search;
+mod submission_order;

@@ -81,7 +81,7 @@ async fn open_with(
             (options.pragma("cache_size", "-16384").pragma("secure_delete", "on"), 1)
         }
         PoolRole::Readers { connections } => {
-            (options.pragma("cache_size", "-8192").pragma("query_only", "on"), connections)
+            (options.pragma("cache_size", "-4096").pragma("query_only", "on"), connections)
         }
         PoolRole::Tokens => (options.pragma("cache_size", "-2048"), 1),
     };
@@ -131,6 +131,7 @@ pub(crate) async fn settle(writer: &Pool) -> Result<(), StoreError> {
     // PostgreSQL has no such step.
     let Some(writer) = writer.sqlite() else { return Ok(()) };
     for _ in 0..SETTLE_TRIES {
+        checkpoint::copy_if_long(writer).await?;
         let (busy, _, _): (i64, i64, i64) =
             sqlx::query_as("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(writer).await?;
         if busy == 0 {
