@@ -49,7 +49,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         ("missing", &found.missing),
     ] {
         if !values.is_empty()
-            && (label != "missing" || !["lost", "erased", "withdrawn"].contains(&status.as_str()))
+            && (label != "missing"
+                || !["lost", "erasing", "erased", "withdrawn"].contains(&status.as_str()))
         {
             output.line(format_args!("  {label}: {}", values.join(", ")));
         }

@@ -37,6 +37,8 @@ pub enum Status {
     Held,
     /// A restore lost it.
     Lost,
+    /// Its erasure is ordered, but not complete.
+    Erasing,
 }
 
 impl Status {
@@ -52,6 +54,7 @@ impl Status {
             Self::Is(state) => state.as_str(),
             Self::Held => "held",
             Self::Lost => "lost",
+            Self::Erasing => "erasing",
         }
     }
 
@@ -67,6 +70,7 @@ impl Status {
                 State::SentBack,
                 State::Attested,
             ]),
+            Self::Erasing => Some(vec![State::Erased]),
             Self::Lost => Some(vec![State::Received]),
             Self::Is(state) => Some(vec![state]),
         }
@@ -93,7 +97,8 @@ impl Facts {
     #[must_use]
     pub const fn status(self) -> Status {
         match self.state() {
-            State::Erased => Status::Is(State::Erased),
+            State::Erased if self.is_erased => Status::Is(State::Erased),
+            State::Erased => Status::Erasing,
             _ if self.is_withdrawn || self.has_no_purpose => Status::Is(State::Withdrawn),
             State::Attested | State::Reviewed | State::Cleared if self.is_stopped => Status::Held,
             State::Received if self.is_lost => Status::Lost,
@@ -105,6 +110,7 @@ impl Facts {
     #[must_use]
     pub fn has(self, status: Status) -> bool {
         match (status, self.state()) {
+            (Status::Erasing, _) => self.is_ordered && !self.is_erased,
             (_, State::Erased) => status == Status::Is(State::Erased),
             (Status::Lost, _) => self.is_lost,
             (Status::Held, _) => self.is_stopped,

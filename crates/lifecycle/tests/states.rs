@@ -220,6 +220,7 @@ fn a_search_by_status_finds_whatever_is_shown_with_it() {
         for status in Status::all().filter(|it| facts.has(*it)) {
             assert!(status.states().is_none_or(|it| it.contains(&facts.state())), "{facts:?}");
         }
+        assert_eq!(facts.status() == Status::Is(State::Erased), facts.is_erased);
         let is_shown_as_withdrawn = facts.status() == Status::Is(State::Withdrawn);
         assert_eq!(
             is_shown_as_withdrawn,

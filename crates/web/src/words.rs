@@ -426,7 +426,7 @@ mod tests {
         add("flags-hire", Hire::ALL.iter().map(|it| it.as_str()).collect());
         add("flags-consent", vec!["refused", "not-asked"]);
         for group in ["work", "state", "state-means"] {
-            add(group, vec!["held", "lost"]);
+            add(group, vec!["held", "lost", "erasing"]);
         }
         add("side", vec!["request", "deliverable"]);
         add("review-read", vec!["nothing", "part", "earlier-copy"]);

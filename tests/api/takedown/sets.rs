@@ -2,6 +2,7 @@
 
 use std::{fs, io::Cursor};
 
+use attestry_proof::{cose::Subject, size::LeafIndex};
 use attestry_verify::Arguments;
 use futures_util::future::join_all;
 use serde_json::{Value, json};
@@ -10,7 +11,8 @@ use uuid::Uuid;
 use super::{Scene, matter_id};
 use crate::api::{
     append_cost::{Cost, cost_of, counter, is_alone},
-    support::{Work, hold, hold_on},
+    flags::Office,
+    support::{Server, Work, hold, hold_on, new_id},
 };
 
 async fn submit(scene: &Scene, count: usize) -> Vec<Uuid> {
@@ -84,6 +86,39 @@ async fn progress(scene: &Scene, case: Uuid) -> Value {
         .json()
 }
 
+/// Overwrites a submission's stored files and file lists. The result restores them.
+async fn damage(server: &Server, id: Uuid) -> impl FnOnce() {
+    let (vault, mut intact) = (server.service.vault(), Vec::new());
+    for file in vault.content_of(id).await.unwrap().0 {
+        let record = vault.file_record(id, file).await.unwrap().unwrap();
+        let holder = match record.place {
+            attestry_store::files::Place::Packed { pack, .. } => pack,
+            attestry_store::files::Place::Parts(_) => record.object,
+        };
+        for part in
+            fs::read_dir(server.directory.path().join(format!("data/vault/objects/{holder}")))
+                .unwrap()
+        {
+            let path = part.unwrap().path();
+            intact.push((fs::read(&path).unwrap(), path));
+        }
+    }
+    intact.iter().for_each(|(bytes, path)| fs::write(path, vec![0; bytes.len()]).unwrap());
+    move || intact.iter().for_each(|(bytes, path)| fs::write(path, bytes).unwrap())
+}
+
+async fn cleared(office: &Office, id: Uuid, memo: &[u8]) -> Work {
+    let Scene { server, owner, .. } = &office.scene;
+    let work = Work::under(id, server, owner, [&[("brief.txt", b"Write.")], &[("memo.txt", memo)]])
+        .await
+        .unwrap();
+    work.attest(server, owner).await;
+    office.accept(&work, owner).await;
+    server.settle().await;
+    assert!(office.is_cleared(&work).await);
+    work
+}
+
 fn lines(ids: &[Uuid]) -> Vec<String> {
     ids.iter().map(Uuid::to_string).collect()
 }
@@ -99,7 +134,7 @@ async fn no_statement_is_run_for_each_submission() {
     for count in SIZES {
         let ids = submit(&scene, count).await;
         scene.server.settle().await;
-        let pack = cost_of(async { assert_eq!(export(&scene, &ids, false).await.0, count) }).await;
+        let pack = cost_of(async { assert_eq!(export(&scene, &ids, true).await.0, count) }).await;
         let case = scene.objected_to(&lines(&ids)).await;
         assert_eq!(progress(&scene, case).await["ordered"], 0);
         costs.push([pack, cost_of(scene.server.service.follow_cases()).await]);
@@ -134,30 +169,21 @@ async fn an_unreadable_submission_is_named_and_the_others_are_done() {
     work.attest(server, &scene.owner).await;
     let damaged = work.id;
     server.settle().await;
-    let objects = walkdir::WalkDir::new(server.directory.path().join("data/vault/objects"))
-        .into_iter()
-        .map(|it| it.unwrap().into_path());
-    let objects = Vec::from_iter(objects.filter(|it| it.is_file()));
-    let own = server.service.vault().content_of(damaged).await.unwrap().0;
     let mut ids = submit(&scene, 3).await;
     ids.push(damaged);
     let case = scene.decided_against(&lines(&ids)).await;
     server.settle().await;
-    let mut intact = Vec::new();
-    for file in own {
-        let record = server.service.vault().file_record(damaged, file).await.unwrap().unwrap();
-        let holder = match record.place {
-            attestry_store::files::Place::Packed { pack, .. } => pack,
-            attestry_store::files::Place::Parts(_) => record.object,
-        };
-        intact.extend(
-            objects
-                .iter()
-                .filter(|it| it.to_string_lossy().contains(&holder.to_string()))
-                .map(|it| (it, fs::read(it).unwrap())),
-        );
-    }
-    intact.iter().for_each(|(path, bytes)| fs::write(path, vec![0; bytes.len()]).unwrap());
+    let repair = damage(server, damaged).await;
+    let entries = async || {
+        server
+            .service
+            .ledger()
+            .entries_about(Subject::Submission(damaged), LeafIndex(0), 100)
+            .await
+            .unwrap()
+            .len()
+    };
+    let before = entries().await;
 
     let request = json!({ "of": { "submissions": ids }, "reader": "consumer", "natives": true });
     server.post("/api/v1/packs?purpose=legal").json(&request).by(first).send().await.status(400);
@@ -171,6 +197,18 @@ async fn an_unreadable_submission_is_named_and_the_others_are_done() {
         );
     }
 
+    let alone = json!({ "of": { "submissions": [damaged] }, "reader": "legal" });
+    for request in [
+        server.post("/api/v1/packs?purpose=legal").json(&alone),
+        server.get(format!("/api/v1/submissions/{damaged}/pack?purpose=legal")),
+    ] {
+        assert_eq!(
+            request.by(first).send().await.status(500).json()["title"],
+            "Stored data is damaged"
+        );
+    }
+    assert_eq!(entries().await, before, "no export of it is logged");
+
     server
         .step(first, case, &crate::api::support::Step::new("remediating", "erasure-approved"))
         .await;
@@ -181,6 +219,11 @@ async fn an_unreadable_submission_is_named_and_the_others_are_done() {
     };
     let expected = json!({ "is_running": true, "total": 4, "ordered": 3, "searched": 2, "erased": 2, "held": 1, "failed": [damaged] });
     assert_eq!(follow().await, expected);
+    let status = async || {
+        server.get(format!("/api/v1/submissions/{damaged}")).by(first).send().await.json()["status"]
+            .clone()
+    };
+    assert_eq!(status().await, "erasing");
     assert!(
         server
             .service
@@ -201,8 +244,76 @@ async fn an_unreadable_submission_is_named_and_the_others_are_done() {
     .await;
     assert!(again.is_err(), "its files are banned even so");
 
-    intact.iter().for_each(|(path, bytes)| fs::write(path, bytes).unwrap());
+    repair();
     server.clock_ahead.fetch_add(61, std::sync::atomic::Ordering::SeqCst);
     let done = follow().await;
     assert_eq!((&done["erased"], &done["failed"]), (&json!(3), &json!([])));
+    assert_eq!(status().await, "erased");
+}
+
+#[tokio::test]
+async fn a_damaged_copy_loses_its_clearance_with_the_original() {
+    for is_erased in [false, true] {
+        let office = Office::on(crate::api::clock::start().await).await;
+        let scene = &office.scene;
+        let original = cleared(&office, new_id(), &[b'm'; 5000]).await;
+        let copy = cleared(&office, new_id(), &[b'm'; 5000]).await;
+        let repair = damage(&scene.server, copy.id).await;
+        match is_erased {
+            true => scene.objected_to(&lines(&[original.id])).await,
+            false => scene.decided_against(&lines(&[original.id])).await,
+        };
+        scene.server.service.catch_up().await.unwrap();
+        assert!(!office.is_cleared(&copy).await);
+        let flag = if is_erased { "erased-content" } else { "disputed-content" }.to_owned();
+        assert!(office.blocking(&copy).await.contains(&flag));
+        repair();
+        scene.server.settle().await;
+        assert!(!office.is_cleared(&copy).await && office.blocking(&copy).await.contains(&flag));
+    }
+}
+
+#[tokio::test]
+async fn a_consumer_gets_no_files_from_before_an_amendment() {
+    let office = Office::on(crate::api::clock::start().await).await;
+    let (Scene { server, first, .. }, id) = (&office.scene, new_id());
+    let mut sizes = Vec::new();
+    for memo in ["For Halvorsen Freight", "For a client"] {
+        cleared(&office, id, memo.as_bytes()).await;
+        sizes.push(server.service.log().head().size.0);
+    }
+    for (reader, at, status) in
+        [("consumer", sizes[0], 400), ("consumer", sizes[1], 200), ("legal", sizes[0], 200)]
+    {
+        let request =
+            json!({ "of": { "submissions": [id] }, "reader": reader, "natives": true, "at": at });
+        server
+            .post("/api/v1/packs?purpose=legal")
+            .json(&request)
+            .by(first)
+            .send()
+            .await
+            .status(status);
+        let single = format!(
+            "/api/v1/submissions/{id}/pack?purpose=legal&redact_for={reader}&natives=true&at={at}"
+        );
+        server.get(single).by(first).send().await.status(status);
+    }
+}
+
+#[tokio::test]
+async fn a_release_right_after_a_hold_ends_has_all_the_work() {
+    let scene = crate::api::releases::Scene::on(crate::api::clock::start().await).await;
+    let server = &scene.server;
+    let admin = server.person(&["admin"], "eve@example.org").await;
+    let officer = server.person(&["legal"], "lena@example.org").await;
+    let (ids, matter) = ([scene.cleared().await.id, scene.cleared().await.id], matter_id());
+    server.send(&hold(server, &officer, matter, hold_on(&ids[..1])), &officer).await.status(201);
+    server.settle().await;
+    server
+        .send(&crate::api::support::hold_release(server, &officer, matter), &officer)
+        .await
+        .status(201);
+    assert!(server.service.ledger().people().is_undecided(ids[0]).await.unwrap());
+    assert_eq!(scene.create(&admin, "1.0", "evaluation").await.status(201).json()["count"], 2);
 }

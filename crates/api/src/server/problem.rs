@@ -19,6 +19,7 @@ const RETRY_AFTER_S: u16 = 1;
 /// What a caller can know when the log stopped.
 const STOPPED_DETAIL: &str = "the service stopped, but the statement may still have been logged; send it again after the \
      service restarts to find out";
+const DAMAGED_TITLE: &str = "Stored data is damaged";
 
 impl Problem {
     /// The same problem under another HTTP status.
@@ -68,6 +69,9 @@ impl Problem {
         let detail = match status {
             // It may have stopped between the commit and the answer.
             _ if kind == "stopped" => STOPPED_DETAIL,
+            _ if title == DAMAGED_TITLE => {
+                "stored data cannot be read; ask the operator to run `attestry fsck --files` and restore it"
+            }
             _ if kind == "busy" => "the service is busy; try again in a moment",
             StatusCode::SERVICE_UNAVAILABLE => "the service cannot write right now; try again",
             _ => "an internal error occurred; the operator can find the cause in the service log",
@@ -270,6 +274,9 @@ pub const fn classify_vault(error: &VaultError) -> (StatusCode, &'static str, &'
         }
         VaultError::ObjectKeyGone { .. } | VaultError::Keys(KeysError::Destroyed { .. }) => {
             (S::GONE, "erased", "Erased")
+        }
+        VaultError::Object(error) if error.is_corruption() => {
+            (S::INTERNAL_SERVER_ERROR, "internal", DAMAGED_TITLE)
         }
         _ => (S::INTERNAL_SERVER_ERROR, "internal", "Internal error"),
     }

@@ -201,7 +201,8 @@ impl Report {
         }
         let statuses = summary.statuses.iter().map(|(status, count)| format!("{status} ({count})"));
         facts.push(("Their status", statuses.take(12).collect::<Vec<_>>().join("\n")));
-        facts.push(("Files", if index.natives { "included" } else { "not included" }.to_owned()));
+        let has_files = index.natives && crate::readers::shows_file_lists(index.reader);
+        facts.push(("Files", if has_files { "included" } else { "not included" }.to_owned()));
         facts.extend(summary.omitted_versions().map(|it| ("Earlier versions", it)));
         facts.push(("Exported for", audience(index)));
         facts.extend(about.matter.map(|_| {

@@ -37,6 +37,8 @@ class CombinedExamination extends Examination {
   name = "index";
   /** @type {Member[]} */
   members = [];
+  /** Whether the service left out submissions that it could not read. */
+  isIncomplete = false;
 
   /** @returns {Promise<this>} */
   async run() {
@@ -55,6 +57,7 @@ class CombinedExamination extends Examination {
 
     /** @type {Map<string, ListedFile>} */
     const listed = new Map(this.index.files.map((/** @type {ListedFile} */ file) => [file.path, file]));
+    this.isIncomplete = listed.has("unreadable.txt");
     const ids = [...listed.keys()].filter((path) => path.startsWith("submissions/")).map((path) => {
       const id = path.slice("submissions/".length, -".zip".length);
       require(path.endsWith(".zip") && UUID.test(id), `${path} is not named after a submission`);

@@ -356,6 +356,7 @@ async function showFound(found, isTrusted) {
   page.release = isRelease ? found : null;
   let limit = isRelease ? say("limit-recalls") : isPdf ? say("limit-pages") : say("limit-completeness");
   if (found instanceof StatusExamination) limit = statusAge(found);
+  if (found instanceof CombinedExamination && found.isIncomplete) limit = say("limit-unreadable");
   if (isTrusted) {
     const seen = found.newest.isWitnessed
       ? say("witnessed")

@@ -115,6 +115,9 @@ fn classify(error: &ServiceError) -> (StatusCode, &'static str, &'static str) {
         E::KeyEnrolled { .. } => (S::CONFLICT, "key-enrolled", "Key already enrolled"),
         E::PublicKey(_) => (S::BAD_REQUEST, "public-key", "Invalid public key"),
         E::NotFound { .. } | E::Beyond { .. } | E::NoSuchPosition { .. } => NOT_FOUND,
+        E::Malformed { what: "export", .. } => {
+            (S::BAD_REQUEST, "malformed-request", "Export refused")
+        }
         E::Malformed { .. } => (S::BAD_REQUEST, "malformed-request", "Malformed request"),
         E::TooLarge { .. } => (S::PAYLOAD_TOO_LARGE, "too-large", "Too large"),
         E::Log(error) => log(error),

@@ -65,6 +65,8 @@ struct Matter {
     affected: Vec<Uuid>,
     /// Whether its text could not be compared with other submissions yet.
     is_partial: bool,
+    /// Why its file lists cannot be read.
+    damage: Option<ServiceError>,
     /// Whether it was done for an excluded organization.
     is_excluded: bool,
 }
@@ -94,7 +96,7 @@ impl ClearanceService {
             } else {
                 decided
             };
-            Ok((decided, matter.affected))
+            Ok((matter.damage.map_or(decided, Err), matter.affected))
         };
         let (decided, affected) = self.in_turn(submission, Box::pin(decide)).await?;
         self.decide_again(affected).await;
@@ -169,8 +171,8 @@ impl ClearanceService {
             return Ok(Vec::new());
         }
         let matter = self.matter(submission).await?;
-        self.decide_consented(&matter).await?;
-        Ok(matter.affected)
+        let decided = self.decide_consented(&matter).await;
+        matter.damage.map_or(decided, Err).map(|_| matter.affected)
     }
 
     async fn matter(&self, submission: Uuid) -> Result<Matter, ServiceError> {
@@ -193,6 +195,7 @@ impl ClearanceService {
             flags,
             affected,
             is_partial,
+            damage: compared.damage,
             is_excluded,
         })
     }

@@ -23,6 +23,8 @@ use crate::{
 const PAGE: u32 = 100;
 /// Statuses that are checked in one round; most of them need nothing published.
 const CHECKS_PAGE: u32 = 500;
+/// How long a release waits for pending decisions, well within the time that a request has.
+const PENDING_WAIT_MAX: Duration = Duration::from_secs(15);
 /// Time after which the same words are another statement.
 const SAME_SECOND: Duration = Duration::from_millis(250);
 
@@ -57,6 +59,30 @@ impl ClearanceService {
             false
         });
         Ok(is_behind)
+    }
+
+    /// Makes the decisions that are due in a program, so that a release does not omit work that only waits for one.
+    ///
+    /// # Errors
+    /// [`ServiceError::Busy`] if that takes too long for one request.
+    pub(crate) async fn decide_pending(&self, program: &str) -> Result<(), ServiceError> {
+        let started = tokio::time::Instant::now();
+        for page in
+            self.kernel.ledger.people().submissions_undecided(u32::MAX).await?.chunks(PAGE as usize)
+        {
+            let mut records = self.kernel.records_of(page).await?;
+            records.retain(|it| it.program == program);
+            if !records.is_empty() && started.elapsed() > PENDING_WAIT_MAX {
+                return Err(ServiceError::Busy);
+            }
+            join_all(
+                records
+                    .iter()
+                    .map(|it| async { left_for_later(it.id, self.decide_due(it.id).await) }),
+            )
+            .await;
+        }
+        Ok(())
     }
 
     /// Publishes a page of changes between suspended and recalled; answers whether there may be more.

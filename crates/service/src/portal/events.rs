@@ -74,6 +74,7 @@ pub(super) fn status_of(draft: &PortalDraft, submission: Option<&SubmissionRecor
     let was_cleared = [DraftStatus::Cleared, DraftStatus::Suspended].contains(&draft.reported);
     let facts = signed.facts();
     match facts.status() {
+        Status::Erasing if facts.is_withdrawn => DraftStatus::Withdrawn,
         Status::Is(State::Erased) => DraftStatus::Erased,
         Status::Is(State::Withdrawn) => DraftStatus::Withdrawn,
         Status::Is(State::Cleared) => DraftStatus::Cleared,

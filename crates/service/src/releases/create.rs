@@ -118,6 +118,7 @@ impl ReleasesService {
                 }
                 return Err(ServiceError::VersionTaken { version: new.version.to_owned() });
             }
+            Box::pin(self.clearance.decide_pending(program)).await?;
             let (thumbprint, version) = (caller.key.thumbprint(), caller.version);
             let allowed = vec![policy, Precondition::Key { thumbprint, version }];
             match self.try_release(&named, allowed).await {

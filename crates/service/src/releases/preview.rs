@@ -112,6 +112,7 @@ impl ReleasesService {
         let store = releases
             .overview()
             .ok_or_else(|| ServiceError::NotFound { what: "preview", id: program.to_owned() })?;
+        Box::pin(self.clearance.decide_pending(program)).await?;
         let notified = self.consumers_to_notify(program).await?.len();
         let (mut preview, mut after) = (Preview { name, notified, ..Preview::default() }, None);
         let excluded = self.clearance.excluded_work(program).await?;
@@ -171,7 +172,7 @@ impl ReleasesService {
         purpose: Purpose,
     ) -> Result<Exclusion, ServiceError> {
         let Status::Is(state) = self.kernel.facts_of(record).await?.status() else {
-            return Ok(Exclusion::Restricted);
+            return Ok(if record.ordered { Exclusion::Removed } else { Exclusion::Restricted });
         };
         Ok(match state {
             State::Erased | State::Withdrawn => Exclusion::Removed,

@@ -3,6 +3,7 @@
 ## Verdicts
 
 verified = Bestätigt
+limit-unreadable = das Paket ist UNVOLLSTÄNDIG; seine unreadable.txt nennt die fehlenden Einreichungen
 limit-completeness = die Vollständigkeit wurde nicht geprüft
 limit-pages = geprüft wurden die angehängten Erklärungen, nicht die Seiten
 unconfirmed = Stimmig, Log nicht bestätigt

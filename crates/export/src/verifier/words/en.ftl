@@ -3,6 +3,7 @@
 ## Verdicts
 
 verified = Verified
+limit-unreadable = the pack is INCOMPLETE, and its unreadable.txt names the submissions that it lacks
 limit-completeness = completeness was not checked
 limit-pages = the attached statements were checked, not the pages
 unconfirmed = Consistent, log not confirmed

@@ -110,9 +110,11 @@ impl AuditService {
         }
         let snapshot = self.kernel.position(request.at).await?;
         let (mut listed, ids) = (0, Vec::from_iter(std::mem::take(&mut chosen.submissions)));
-        let checked =
-            try_in_sets(ids.iter().map(|id| self.exportable(caller, (&scope, request), *id)))
-                .await?;
+        let checked = try_in_sets(
+            ids.iter()
+                .map(|id| self.exportable(caller, (&scope, request, snapshot.head.size), *id)),
+        )
+        .await?;
         for (id, (opened, files)) in ids.iter().zip(checked) {
             if opened < snapshot.head.size.0 {
                 chosen.submissions.insert(*id);
@@ -138,6 +140,9 @@ impl AuditService {
         let mut gathering = self.begin_gathering(request, format, snapshot).await?;
         gathering.only_case =
             matter.as_ref().filter(|_| !request.reader.is_shown_all()).map(|it| it.response.case);
+        if chosen.named.is_none() {
+            Box::pin(self.require_any_readable(&chosen.submissions, &gathering)).await?;
+        }
         if request.at.is_some() {
             chosen.items.retain(|item| item.record.stored_at <= gathering.as_of.unix_seconds());
         }
@@ -155,6 +160,22 @@ impl AuditService {
             gathering,
             matter,
         })
+    }
+
+    /// A selection is signed under its first member, so it cannot be empty.
+    async fn require_any_readable(
+        &self,
+        submissions: &BTreeSet<Uuid>,
+        gathering: &Gathering,
+    ) -> Result<(), ServiceError> {
+        let mut outcome = Ok(());
+        for id in submissions {
+            outcome = self.gather_readable(*id, gathering).await.map(drop);
+            if !outcome.as_ref().is_err_and(ServiceError::is_damage) {
+                break;
+            }
+        }
+        outcome
     }
 
     /// A pack for a contractor has each submission's names and answers, so it must not have anyone else's work.
@@ -177,7 +198,7 @@ impl AuditService {
     async fn exportable(
         &self,
         caller: &KeyRecord,
-        (scope, request): (&PackScope, PackRequest),
+        (scope, request, size): (&PackScope, PackRequest, attestry_proof::size::TreeSize),
         id: Uuid,
     ) -> Result<(u64, u64), ServiceError> {
         let found = self.kernel.submission_for(caller, Action::ExportContent, id).await;
@@ -193,7 +214,7 @@ impl AuditService {
             }
             found => found?,
         };
-        request.require_deliverable(&record)?;
+        request.require_deliverable(&record, size)?;
         attestry_store::sets::regroup().await;
         let lists = match self.kernel.ledger.manifests_of(id).await.map_err(ServiceError::from) {
             // The pack will name it as unreadable.

@@ -8,6 +8,7 @@ use attestry_store::sets::{SET_SIZE, in_sets, regroup, try_in_sets};
 use tokio::runtime::Handle;
 use uuid::Uuid;
 
+use super::read_ahead::{self, ReadAhead};
 use super::{CombinedPack, PackContent};
 use crate::{ServiceError, audit::AuditService, kernel::authorize::Action};
 
@@ -15,15 +16,20 @@ use crate::{ServiceError, audit::AuditService, kernel::authorize::Action};
 const THREADS: usize = 2;
 /// A member with more evidence is prepared alone, when its turn has come.
 const BATCHED_BYTES_MAX: usize = 384 << 10;
+/// The same for its files.
+const BATCHED_FILE_BYTES_MAX: u64 = 128 << 10;
+const BATCHED_FILES_MAX: usize = 16;
 
 /// A submission whose evidence is checked, and written into its own archive. That still lacks its load file and index.
 pub(super) struct Member {
     pub content: PackContent,
     pub people: People,
+    /// `None` if they are too large for a batch.
+    pub files: Option<ReadAhead>,
     pub archive: PackWriter<Vec<u8>>,
 }
 
-/// Submissions whose export is logged. One without a [`Member`] is left to [`Members::alone`].
+/// The export of each member that has its files is logged. A submission without a [`Member`] is left to [`Members::complete`].
 pub(super) type Batch = Vec<(Uuid, Option<Member>)>;
 
 #[derive(Clone, Copy)]
@@ -68,25 +74,68 @@ impl Members<'_> {
         })
     }
 
-    pub(super) fn alone(self, id: Uuid) -> Result<Member, ServiceError> {
-        check_and_write(self.runtime.block_on(self.gather(id, usize::MAX))?)
+    /// Does what the batch left undone. The inner error is about this submission alone, whose export is then not logged.
+    pub(super) fn complete(
+        self,
+        id: Uuid,
+        member: Option<Member>,
+    ) -> Result<Result<Member, ServiceError>, ServiceError> {
+        let is_logged = member.as_ref().is_some_and(|it| it.files.is_some());
+        let member = self.runtime.block_on(async {
+            let mut member = match member {
+                Some(member) => member,
+                None => check_and_write(self.gather(id, usize::MAX).await?)?,
+            };
+            if member.files.is_none() {
+                member.files = Some(
+                    read_ahead::read(
+                        &self.service.kernel.vault,
+                        id,
+                        &member.content.dossier.natives(),
+                    )
+                    .await?,
+                );
+            }
+            Ok(member)
+        });
+        if member.is_ok() && !is_logged {
+            self.log(&[id])?;
+        }
+        Ok(member)
     }
 
-    fn batch(self, ids: &[Uuid]) -> Result<Batch, ServiceError> {
+    fn log(self, ids: &[Uuid]) -> Result<(), ServiceError> {
         let (CombinedPack { officer, stated, .. }, act) =
             (self.pack, (AccessAct::Export, AccessObject::Record));
         let log = |id: &Uuid| {
             self.service.kernel.open_sealed(officer, Action::ExportContent, *id, act, stated)
         };
-        self.runtime.block_on(try_in_sets(ids.iter().map(log)))?;
+        self.runtime.block_on(try_in_sets(ids.iter().map(log))).map(drop)
+    }
+
+    fn batch(self, ids: &[Uuid]) -> Result<Batch, ServiceError> {
         let gathered = self
             .runtime
             .block_on(in_sets(ids.iter().map(|id| self.gather(*id, BATCHED_BYTES_MAX))));
-        Ok(ids
+        let mut batch: Batch = ids
             .iter()
             .copied()
             .zip(gathered.into_iter().map(|it| it.and_then(check_and_write).ok()))
-            .collect())
+            .collect();
+        self.runtime.block_on(in_sets(batch.iter_mut().map(|(id, member)| async move {
+            let Some(member) = member else { return };
+            let natives = member.content.dossier.natives();
+            if natives.len() <= BATCHED_FILES_MAX
+                && natives.iter().map(|it| it.size).sum::<u64>() <= BATCHED_FILE_BYTES_MAX
+            {
+                member.files =
+                    read_ahead::read(&self.service.kernel.vault, *id, &natives).await.ok();
+            }
+        })));
+        let read =
+            batch.iter().filter(|(_, member)| member.as_ref().is_some_and(|it| it.files.is_some()));
+        self.log(&Vec::from_iter(read.map(|(id, _)| *id)))?;
+        Ok(batch)
     }
 
     async fn gather(
@@ -113,5 +162,5 @@ fn check_and_write((mut content, people): (PackContent, People)) -> Result<Membe
     for (path, bytes) in files {
         archive.add(&path, &bytes).map_err(|error| super::scope::refused(error.to_string()))?;
     }
-    Ok(Member { content, people, archive })
+    Ok(Member { content, people, files: None, archive })
 }

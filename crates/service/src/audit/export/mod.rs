@@ -9,6 +9,7 @@ mod own;
 mod package;
 mod people;
 mod progress;
+mod read_ahead;
 mod scope;
 mod stream;
 mod writer;
@@ -56,18 +57,26 @@ impl PackRequest {
     fn require_deliverable(
         &self,
         record: &attestry_store::ledger::SubmissionRecord,
+        size: TreeSize,
     ) -> Result<(), ServiceError> {
-        if self.natives
-            && self.reader == Reader::Consumer
-            && record.cleared.is_empty()
-            && !record.erased
+        if !self.natives
+            || self.reader != Reader::Consumer
+            || record.erased
+            || record.opened.0 >= size.0
         {
-            return Err(scope::refused(format!(
-                "submission {} is not cleared, so a consumer may not have its files; export without files",
-                record.id
-            )));
+            return Ok(());
         }
-        Ok(())
+        let obstacle = if record.held || record.state() != attestry_policy::words::State::Cleared {
+            "is not cleared"
+        } else if record.last_attested.is_some_and(|it| it.0 >= size.0) {
+            "was amended after that log size"
+        } else {
+            return Ok(());
+        };
+        Err(scope::refused(format!(
+            "submission {} {obstacle}, so a consumer may not have its files; export without files",
+            record.id
+        )))
     }
 
     /// What is logged of it: for whom, whether the files go along, and what whoever asked says.
@@ -102,7 +111,7 @@ impl PackContent {
 }
 
 impl AuditService {
-    /// Gathers a pack. What others than the owner take along is logged first.
+    /// Gathers a pack. What others than the owner take along is logged before it is returned.
     ///
     /// # Errors
     /// Those of [`crate::Service::open_sealed`], [`ServiceError::NoSuchPosition`], [`ServiceError::Busy`], or a failing store.
@@ -127,16 +136,28 @@ impl AuditService {
     ) -> Result<PackContent, ServiceError> {
         let (record, _) =
             self.kernel.submission_for(caller, Action::ExportContent, submission).await?;
-        request.require_deliverable(&record)?;
+
         // The position first: that somebody exported is no part of what they export.
         let snapshot = self.kernel.position(request.at).await?;
+        request.require_deliverable(&record, snapshot.head.size)?;
         let opened = (AccessAct::Export, AccessObject::Record);
         let stated =
             Stated { note: Some(request.note("pack", stated.note.as_ref())?), ..stated.clone() };
-        self.kernel.open_sealed(caller, Action::ExportContent, submission, opened, &stated).await?;
         let gathering = self.begin_gathering(request, format, snapshot).await?;
-        let mut gathered = self.gather(submission, &gathering).await?;
+        let gathered = self.gather_readable(submission, &gathering).await?;
+        self.kernel.open_sealed(caller, Action::ExportContent, submission, opened, &stated).await?;
+        Ok(gathered)
+    }
+
+    /// Finds damage while a request can still be answered with an error: in the evidence, and in the first files.
+    async fn gather_readable(
+        &self,
+        submission: Uuid,
+        gathering: &gather::Gathering,
+    ) -> Result<PackContent, ServiceError> {
+        let mut gathered = self.gather(submission, gathering).await?;
         gathered.dossier.check().map_err(|fault| ServiceError::PackIncomplete { fault })?;
+        read_ahead::probe(&self.kernel.vault, submission, gathered.dossier.natives()).await?;
         Ok(gathered)
     }
 

@@ -18,8 +18,6 @@ use attestry_proof::{
     },
 };
 use attestry_scrub::Transcript;
-use attestry_store::sets::try_in_sets;
-use attestry_vault::VaultError;
 use attestry_worker::{InMemory, Lane};
 use futures_util::StreamExt as _;
 use md5::{Digest as _, Md5};
@@ -27,7 +25,6 @@ use tokio::runtime::Handle;
 use uuid::Uuid;
 
 use crate::{
-    ServiceError,
     audit::AuditService,
     intake::{
         reader::{Reader, attempted},
@@ -40,8 +37,6 @@ const TEXTS_MAX: usize = MAX_PACK_FILES / 4;
 
 /// Most bytes of one submission that are kept in memory, because its versions mostly share their files.
 const RECENT_BYTES_MAX: u64 = 16 << 20;
-/// Most bytes of one submission that are checked before any is sent, while the client waits.
-const CHECKED_BYTES_MAX: u64 = 1 << 30;
 /// Larger files cost more to copy than to open.
 const SMALL_BYTES_MAX: u64 = 256 << 10;
 
@@ -62,8 +57,7 @@ pub(super) struct Natives<'a> {
     /// For each file that was read, whether it has text.
     texts: BTreeMap<Hash, bool>,
     recent: Recent,
-    /// What [`Self::read_ahead`] kept.
-    ahead: BTreeMap<(Uuid, Hash), Vec<u8>>,
+    pub(super) ahead: Option<super::read_ahead::ReadAhead>,
 }
 
 impl<'a> Natives<'a> {
@@ -80,42 +74,12 @@ impl<'a> Natives<'a> {
             reader,
             texts: BTreeMap::new(),
             recent: Recent::default(),
-            ahead: BTreeMap::new(),
+            ahead: None,
         })
     }
 
     pub(super) fn has_text(&self, file: Hash) -> bool {
         self.texts.get(&file) == Some(&true)
-    }
-
-    /// Checks that a member's files can be read, because a file cannot be taken out of a stream again.
-    pub(super) fn read_ahead(&mut self, id: Uuid, natives: &[Native]) -> Result<(), ServiceError> {
-        let (vault, mut total) = (&self.service.kernel.vault, 0);
-        let (mut kept, mut others) = (Vec::new(), Vec::new());
-        for (size, file) in
-            std::collections::BTreeSet::from_iter(natives.iter().map(|it| (it.size, it.sha256)))
-        {
-            total += size;
-            match total <= RECENT_BYTES_MAX {
-                true => kept.push(file),
-                false => others.push((file, (total > CHECKED_BYTES_MAX).then_some(0..1))),
-            }
-        }
-        let read = |file| async move {
-            Ok::<_, VaultError>((
-                (id, file),
-                vault.open_file(id, file, None).await?.into_bytes().await?,
-            ))
-        };
-        self.ahead =
-            BTreeMap::from_iter(self.runtime.block_on(try_in_sets(kept.into_iter().map(read)))?);
-        for (file, range) in others {
-            let mut pieces = self.runtime.block_on(vault.open_file(id, file, range))?.into_stream();
-            while let Some(piece) = self.runtime.block_on(pieces.next()) {
-                piece.map_err(VaultError::from)?;
-            }
-        }
-        Ok(())
     }
 
     /// Copies a file that is stored under `id`; returns its MD5.
@@ -134,7 +98,7 @@ impl<'a> Natives<'a> {
         }
         let is_kept = native.size <= SMALL_BYTES_MAX && self.recent.bytes < RECENT_BYTES_MAX;
         let Self { service, runtime, .. } = *self;
-        let mut pieces = match self.ahead.remove(&(id, native.sha256)) {
+        let mut pieces = match self.ahead.as_mut().and_then(|it| it.take(id, native.sha256)) {
             Some(bytes) => futures_util::stream::iter([Ok(bytes.into())]).boxed(),
             None => runtime
                 .block_on(service.kernel.vault.open_file(id, native.sha256, None))

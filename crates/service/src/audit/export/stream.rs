@@ -49,7 +49,12 @@ impl AuditService {
         for native in dossier.natives() {
             md5.insert(native.sha256, natives.write(dossier.index.subject.0, &native, &mut pack)?);
         }
-        runtime.block_on(self.require_same(&dossier)).map_err(io::Error::other)?;
+        for record in runtime
+            .block_on(self.kernel.records_of(&[dossier.index.subject.0]))
+            .map_err(io::Error::other)?
+        {
+            require_sendable(&dossier, &record).map_err(io::Error::other)?;
+        }
         let mut load_file = dossier.load_file(md5);
         if is_production {
             let lines = natives.lines(&dossier, &people, pack::FILES);
@@ -76,15 +81,20 @@ impl AuditService {
         pack.add(pack::INDEX, &json)?;
         pack.finish()
     }
+}
 
-    /// Refuses to end a pack of what was erased while it was written.
-    pub(super) async fn require_same(&self, dossier: &Dossier) -> Result<(), ServiceError> {
-        let submission = dossier.index.subject.0;
-        let record = self.kernel.ledger.submission(submission).await?;
-        let erased = record.is_some_and(|record| record.state() == State::Erased);
-        match erased && !dossier.openings.is_empty() {
-            true => Err(ServiceError::Erased { submission }),
-            false => Ok(()),
-        }
+/// Refuses a submission that was erased since it was gathered, or whose files its reader may no longer have.
+pub(super) fn require_sendable(
+    dossier: &Dossier,
+    record: &attestry_store::ledger::SubmissionRecord,
+) -> Result<(), ServiceError> {
+    if record.state() == State::Erased && !dossier.openings.is_empty() {
+        return Err(ServiceError::Erased { submission: record.id });
     }
+    let request = super::PackRequest {
+        reader: dossier.index.reader,
+        natives: dossier.index.natives,
+        at: None,
+    };
+    request.require_deliverable(record, attestry_proof::size::TreeSize(dossier.index.size))
 }

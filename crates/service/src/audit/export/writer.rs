@@ -7,6 +7,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use attestry_export::Dossier;
 use attestry_export::{
     archive::PackWriter,
     combined::{DETAILED_MAX, OTHER_TABLE, Report, Summary, UNREADABLE, other_csv},
@@ -28,6 +29,7 @@ use attestry_store::sets::try_in_sets;
 use tokio::runtime::Handle;
 use uuid::Uuid;
 
+use super::stream::require_sendable;
 use super::{
     CombinedPack,
     gather::Gathering,
@@ -37,8 +39,8 @@ use super::{
 };
 use crate::{ServiceError, audit::AuditService, legal::inventory::ItemKind};
 
-/// A member is written only if it was not erased this long ago.
-const ERASURE_CHECK_AGE_MAX: Duration = Duration::from_millis(100);
+/// A member is written only if it could still be sent this long ago.
+const RECORD_AGE_MAX: Duration = Duration::from_millis(100);
 
 pub(super) fn write(
     service: &AuditService,
@@ -59,7 +61,7 @@ pub(super) fn write(
         archive: PackWriter::new(sink),
         load_file: if is_production { production::header() } else { combined::load_file_header() },
         policies: BTreeSet::new(),
-        erased: None,
+        records: None,
     };
     let written = writer.write();
     let mut progress = pack.progress.lock();
@@ -79,8 +81,8 @@ struct Writer<'a, W: Write> {
     load_file: String,
     /// The policy files that were written, by path below their directory.
     policies: BTreeSet<Arc<str>>,
-    /// The erased members of the current batch, and when they were looked up.
-    erased: Option<(Instant, Vec<Uuid>)>,
+    /// The records of the current batch, and when they were looked up.
+    records: Option<(Instant, Vec<attestry_store::ledger::SubmissionRecord>)>,
 }
 
 impl<W: Write> Writer<'_, W> {
@@ -144,12 +146,9 @@ impl<W: Write> Writer<'_, W> {
         summary: &mut Summary,
     ) -> io::Result<()> {
         let ids = Vec::from_iter(batch.iter().map(|(id, _)| *id));
-        self.erased = None;
+        self.records = None;
         for (at, (id, member)) in batch.into_iter().enumerate() {
-            let member = member.map_or_else(|| members.alone(id), Ok);
-            match member.and_then(|it| {
-                self.natives.read_ahead(id, &it.content.dossier.natives()).map(|()| it)
-            }) {
+            match members.complete(id, member).map_err(io::Error::other)? {
                 Ok(member) => {
                     summary.add(&member.content.dossier, &member.people)?;
                     self.write_member(member, &ids[at..])?;
@@ -166,15 +165,14 @@ impl<W: Write> Writer<'_, W> {
         Ok(())
     }
 
-    /// Whether the first of these members is erased. The others are asked about with it.
-    fn is_erased(&mut self, next: &[Uuid]) -> io::Result<bool> {
-        if self.erased.as_ref().is_none_or(|(at, _)| at.elapsed() > ERASURE_CHECK_AGE_MAX) {
-            let records = self.wait(self.service.kernel.records_of(next))?;
-            let erased =
-                records.iter().filter(|it| it.state() == attestry_policy::words::State::Erased);
-            self.erased = Some((Instant::now(), erased.map(|it| it.id).collect()));
+    /// Fails if the first of these members may no longer be sent. The others are looked up with it.
+    fn require_sendable(&mut self, dossier: &Dossier, next: &[Uuid]) -> io::Result<()> {
+        if self.records.as_ref().is_none_or(|(at, _)| at.elapsed() > RECORD_AGE_MAX) {
+            self.records = Some((Instant::now(), self.wait(self.service.kernel.records_of(next))?));
         }
-        Ok(self.erased.as_ref().is_some_and(|(_, erased)| erased.contains(&next[0])))
+        let mut own =
+            self.records.iter().flat_map(|(_, records)| records).filter(|it| it.id == next[0]);
+        own.try_for_each(|record| require_sendable(dossier, record)).map_err(io::Error::other)
     }
 
     /// Drafts and notice attachments. The export of each draft is logged first.
@@ -202,7 +200,7 @@ impl<W: Write> Writer<'_, W> {
     /// `next` has its ID, and those of the rest of its batch.
     fn write_member(
         &mut self,
-        Member { mut content, people, archive }: Member,
+        Member { mut content, people, files, archive }: Member,
         next: &[Uuid],
     ) -> io::Result<()> {
         let (service, id, dossier) =
@@ -215,6 +213,8 @@ impl<W: Write> Writer<'_, W> {
             }
             listed.push(PackFile { path, size: bytes.len() as u64, sha256: Digest(*digest) });
         }
+        self.require_sendable(dossier, next)?;
+        self.natives.ahead = files;
         let mut md5 = BTreeMap::new();
         for mut native in dossier.natives() {
             let stored = native.path.replacen(pack::FILES, &natives_of(id), 1);
@@ -223,9 +223,7 @@ impl<W: Write> Writer<'_, W> {
             md5.insert(native.sha256, digest);
             listed.push(PackFile { path, size: native.size, sha256: Digest(native.sha256) });
         }
-        if !dossier.openings.is_empty() && self.is_erased(next)? {
-            return Err(io::Error::other(ServiceError::Erased { submission: id.0 }));
-        }
+        self.require_sendable(dossier, next)?;
         let load_file = dossier.load_file(md5);
         let bytes = service.finish_pack(dossier, archive, (&load_file, listed))?;
         self.load_file += &match self.pack.gathering.is_production() {

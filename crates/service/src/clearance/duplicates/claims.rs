@@ -104,6 +104,11 @@ impl ClearanceService {
                 let Some(record) = record.filter(|it| !it.ordered) else { return Ok(true) };
                 let about = self.kernel.statements_about(submission).await?;
                 let compared = self.compare_with_others(&record, &about).await?;
+                if compared.damage.is_some() {
+                    // Its decision stays due until it can be compared, so it need not hold up other claims.
+                    self.decide_again(vec![submission]).await;
+                    return Ok(true);
+                }
                 self.decide_due(submission).await?;
                 Ok(!compared.is_partial)
             };
@@ -147,7 +152,7 @@ impl ClearanceService {
     }
 
     /// The files that are copies of claimed content, each with the newest such claim.
-    async fn disputed_files(
+    pub(super) async fn disputed_files(
         &self,
         submission: Uuid,
         contents: &Contents,

@@ -4,6 +4,7 @@
 
 mod bans;
 mod claims;
+mod damaged;
 mod excluded;
 mod late;
 mod similar;
@@ -93,8 +94,10 @@ pub(crate) struct Compared {
     pub flagged: Vec<(FlaggedFile, String)>,
     /// Other submissions whose flags changed.
     pub affected: Vec<Uuid>,
-    /// Whether text could not be compared, because the index is behind.
+    /// Whether text could not be compared, because the index is behind or the file lists are damaged.
     pub is_partial: bool,
+    /// Why its file lists cannot be read.
+    pub damage: Option<ServiceError>,
 }
 
 impl ClearanceService {
@@ -119,7 +122,12 @@ impl ClearanceService {
         if self.intake.duplicates().is_none() || self.is_destroyed(record.id).await? {
             return Ok(Compared::default());
         }
-        let contents = self.contents(record.id, about).await?;
+        let contents = match self.contents(record.id, about).await {
+            Err(error) if error.is_damage() => {
+                return Box::pin(self.compare_damaged(record.id, error)).await;
+            }
+            contents => contents?,
+        };
         let since = LeafIndex(self.kernel.log.head().size.0);
         let flagged = |submission, flag, other, sha256| FlaggedFile {
             submission,
@@ -201,7 +209,12 @@ impl ClearanceService {
         let ended = self.no_longer_duplicates(unshared, is_partial).await?;
         let with_path = |it: FlaggedFile| Some((it, contents.paths.get(&it.sha256)?.clone()));
         let flagged = standing.into_iter().filter(|it| !ended.contains(it));
-        Ok(Compared { flagged: flagged.filter_map(with_path).collect(), affected, is_partial })
+        Ok(Compared {
+            flagged: flagged.filter_map(with_path).collect(),
+            affected,
+            is_partial,
+            damage: None,
+        })
     }
 
     /// Of flags that no exact copy upholds, the duplicate flags that no similar text upholds either.
@@ -300,22 +313,6 @@ impl ClearanceService {
             }
             contents => contents,
         }
-    }
-
-    /// The keys and the index still recognize copies of a damaged submission, which must not stop work on those.
-    async fn contents_without_lists(
-        &self,
-        submission: Uuid,
-        error: &ServiceError,
-    ) -> Result<Contents, ServiceError> {
-        tracing::warn!(%submission, %error, "its file lists cannot be read; run attestry fsck --files");
-        let mut work = BTreeMap::new();
-        for (file, size) in self.kernel.vault.known_sizes(submission).await? {
-            if size > 0 && !self.is_template(submission, file).await? {
-                work.insert(file, size);
-            }
-        }
-        Ok(Contents { work, is_damaged: true, ..Contents::default() })
     }
 
     pub(crate) async fn is_destroyed(&self, submission: Uuid) -> Result<bool, ServiceError> {

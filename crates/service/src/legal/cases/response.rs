@@ -314,7 +314,7 @@ impl LegalService {
                 }
             };
             let status = match self.kernel.facts_of(&record).await?.status().as_str() {
-                "erased" if !record.erased => "erasure ordered",
+                "erasing" => "erasure ordered",
                 "held" if audience == Audience::Claimant => "not cleared",
                 status => status,
             };
