@@ -7,7 +7,7 @@ use attestry_client::{Client, failure::Failure};
 use attestry_platform::entropy::{OsEntropy, random_bytes};
 use attestry_proof::payload::{
     fields::{KeyId, SubmissionId},
-    hold::{Hold, HoldRelease, HoldScope},
+    hold::{HoldRelease, HoldScope},
 };
 use attestry_sdk::{
     Progress,
@@ -125,14 +125,7 @@ async fn hold_and_release(officer: &Client, key: KeyId) -> Result<f64, Failure> 
     let (catalogue, signing) = (catalogue(officer).await?, SigningOptions::default());
     let hold = SubmissionId(own_id(random_bytes(&OsEntropy)));
 
-    let body = Hold {
-        hold,
-        program: value("main")?,
-        scope: HoldScope::Contractor(key),
-        matter: value("A v. B")?,
-        authority: value("A letter.")?,
-        custodians: Vec::new(),
-    };
+    let body = super::statements::hold(hold, HoldScope::Contractor(key))?;
     let started = Instant::now();
     officer.inventory("main", Some(("person", &key.to_string()))).await?;
     sign_and_register(officer, hold.0, &signing.draft(&catalogue, body)?).await?;

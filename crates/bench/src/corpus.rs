@@ -31,7 +31,7 @@ use super::{
 const CONCURRENCY: usize = 32;
 const SUBMISSIONS_PER_CONTRACTOR: u32 = 50;
 /// Words of a deliverable: enough for a similarity sketch, and for a ban.
-const WORDS: usize = 400;
+pub(super) const WORDS: usize = 400;
 const POLL: Duration = Duration::from_millis(200);
 /// Longest wait for the next submission to be cleared.
 const CLEARANCE_TIMEOUT: Duration = Duration::from_secs(120);

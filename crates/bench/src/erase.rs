@@ -2,17 +2,19 @@
 
 use std::{path::Path, process::ExitCode};
 
-use attestry_client::{Client, failure::Failure};
+use attestry_client::failure::Failure;
 use attestry_terminal::{Output, block_on};
 use serde::Serialize;
 
 use super::{
     append::contractors,
     child::ServiceProcess,
+    corpus::WORDS,
+    declaration::Declaration,
     fill::fill,
     machine::{Machine, median},
     members::Enroller,
-    takedown::{Officers, store_files},
+    takedown::Officers,
 };
 
 /// The minimum job interval. With the default, waiting for the next run would dominate the result.
@@ -83,22 +85,22 @@ async fn measure(
     let trust = directory.join("trust.policy");
     let (enroller, admin) = Enroller::first(service, &trust).await?;
     let officers = Officers::join(&enroller, &admin, directory).await?;
+    let (declaration, mut numbers) = (Declaration::of(&admin).await?.with_words(WORDS), 0..);
     let mut medians = [0.0; 2];
     let added = [arguments.baseline, arguments.entries - arguments.baseline];
     for (added, median_ms) in added.into_iter().zip(&mut medians) {
         let signers = contractors(&admin, service.url()).await?;
-        let submissions = fill(added as usize, &admin, &signers).await?;
-        let mut owners = Vec::with_capacity(signers.len());
-        for signer in signers {
-            owners.push(Client::with_key(service.url(), signer).await?);
+        let author =
+            enroller.member(&admin, "contractor", &format!("author{}", numbers.start)).await?;
+        let mut erased = Vec::new();
+        // Spread over the log, between submissions that have only one statement.
+        for (round, number) in (0..arguments.rounds).zip(&mut numbers) {
+            erased.push(declaration.submit(&author, number).await?);
+            fill(((added + round) / arguments.rounds - 1) as usize, &admin, &signers).await?;
         }
-        let spacing = submissions.len() / arguments.rounds as usize;
-        let erased: Vec<_> =
-            submissions.into_iter().step_by(spacing).take(arguments.rounds as usize).collect();
-        store_files(&owners, &erased).await?;
         officers.await_index().await?;
         let mut times = Vec::with_capacity(erased.len());
-        for (_, id) in erased {
+        for id in erased {
             let (elapsed, count) = officers.erase(&[id]).await?;
             if count != 1 {
                 return Err(Failure::refused(format!("{id} was not erased")));

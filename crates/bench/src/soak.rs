@@ -19,7 +19,7 @@ use attestry_platform::{
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::payload::{
     fields::SubmissionId,
-    hold::{Hold, HoldScope},
+    hold::HoldScope,
     withdrawal::{Scope, WithdrawalReason},
 };
 use attestry_sdk::{
@@ -45,7 +45,7 @@ use super::{
     load,
     machine::{Machine, median},
     members::{Enroller, sign_and_register},
-    statements::{Template, value},
+    statements::Template,
 };
 
 /// How long the peak rate is measured, and how long the overload lasts.
@@ -296,14 +296,10 @@ impl PriorityTraffic {
 
     async fn round(&self, id: Uuid) -> Result<(), Failure> {
         let hold = own_id(random_bytes(&OsEntropy));
-        let body = Hold {
-            hold: SubmissionId(hold),
-            program: value("main")?,
-            scope: HoldScope::Submissions(vec![SubmissionId(id)]),
-            matter: value("A v. B")?,
-            authority: value("A letter.")?,
-            custodians: Vec::new(),
-        };
+        let body = super::statements::hold(
+            SubmissionId(hold),
+            HoldScope::Submissions(vec![SubmissionId(id)]),
+        )?;
         let held = self.signing.draft(&self.catalogue, body)?;
         let withdrawing = async {
             let (contractor, why) = (&self.contractor, (WithdrawalReason::ChangedMind, false));

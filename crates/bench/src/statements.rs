@@ -6,6 +6,7 @@ use attestry_platform::{
     entropy::{OsEntropy, random_bytes, random_uuid},
     keys::{LocalSigner, Signer},
 };
+use attestry_proof::payload::hold::{Hold, HoldScope};
 use attestry_proof::{
     cose::{Attachments, Header, UnsignedStatement, statement::Algorithm},
     hash::Hash,
@@ -285,6 +286,18 @@ pub(super) fn value<T: std::str::FromStr<Err: std::fmt::Display>>(
     text: &str,
 ) -> Result<T, Failure> {
     text.parse().map_err(|error| Failure::service(format!("{text:?}: {error}")))
+}
+
+/// A legal hold in the main program, without custodians.
+pub(super) fn hold(hold: SubmissionId, scope: HoldScope) -> Result<Hold, Failure> {
+    Ok(Hold {
+        hold,
+        program: value("main")?,
+        scope,
+        matter: value("A v. B")?,
+        authority: value("A letter.")?,
+        custodians: Vec::new(),
+    })
 }
 
 #[cfg(test)]

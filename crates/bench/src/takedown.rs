@@ -11,7 +11,6 @@ use attestry_api::legal::cases::OpenCaseRequest;
 use attestry_client::{Client, failure::Failure};
 use attestry_proof::{
     cose::Subject,
-    hash::Hash,
     payload::{
         Official, OfficialBody, Payload,
         case::{CaseState, CaseStep},
@@ -23,15 +22,13 @@ use attestry_sdk::{
     statements::{StepDecision, case_approval, next_step},
 };
 use attestry_terminal::{Output, block_on};
-use coset::cbor::Value;
-use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde::Serialize;
 use uuid::Uuid;
 
 use super::{
     append::contractors,
     corpus::{Corpus, CorpusOptions},
-    fill::{CONNECTIONS, fill, one_of},
+    fill::{fill, one_of},
     latency::Latencies,
     machine::Machine,
     members::Enroller,
@@ -39,8 +36,6 @@ use super::{
     urgent,
 };
 
-/// Bytes of each submission's file.
-const FILE_BYTES: usize = 2_048;
 /// Bounds of the case poll interval, which is a fiftieth of the time waited so far.
 const POLL_INTERVAL: [Duration; 2] = [Duration::from_millis(2), Duration::from_millis(100)];
 
@@ -137,23 +132,6 @@ async fn measure(arguments: &Arguments, corpus: &Corpus) -> Result<Report, Failu
         memory_peak_bytes: service.memory_peak_bytes(),
         machine: Machine::this(),
     })
-}
-
-/// Uploads a unique file to each submission.
-pub(super) async fn store_files(
-    owners: &[Client],
-    submissions: &[(usize, Uuid)],
-) -> Result<(), Failure> {
-    let sent = submissions.iter().map(|(owner, id)| async move {
-        let content = id.as_bytes().repeat(FILE_BYTES / 16);
-        let mut body = Vec::with_capacity(content.len() + 64);
-        for item in [Hash::of(&content).as_bytes().to_vec(), content] {
-            coset::cbor::ser::into_writer(&Value::Bytes(item), &mut body)
-                .map_err(Failure::service)?;
-        }
-        owners[*owner].send_files(*id, body).await
-    });
-    stream::iter(sent).buffer_unordered(CONNECTIONS).try_collect().await
 }
 
 /// Two legal officers and their output folder.

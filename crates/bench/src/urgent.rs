@@ -6,7 +6,7 @@ use attestry_client::{Client, failure::Failure};
 use attestry_platform::entropy::{OsEntropy, random_bytes};
 use attestry_proof::payload::{
     fields::SubmissionId,
-    hold::{Hold, HoldScope},
+    hold::HoldScope,
     withdrawal::{Scope, WithdrawalReason},
 };
 use attestry_sdk::{
@@ -15,9 +15,7 @@ use attestry_sdk::{
 };
 use attestry_service::kernel::own_ids::own_id;
 
-use super::{
-    corpus::Corpus, declaration::Declaration, members::sign_and_register, statements::value,
-};
+use super::{corpus::Corpus, declaration::Declaration, members::sign_and_register};
 
 const PAUSE: Duration = Duration::from_millis(500);
 
@@ -40,14 +38,10 @@ pub(super) async fn during<T>(
         for number in (1 << 30..).take_while(|it| *it == 1 << 30 || !has_ended.get()) {
             let (id, hold) =
                 (declaration.submit(&contractor, number).await?, own_id(random_bytes(&OsEntropy)));
-            let body = Hold {
-                hold: SubmissionId(hold),
-                program: value("main")?,
-                scope: HoldScope::Submissions(vec![SubmissionId(id)]),
-                matter: value("A v. B")?,
-                authority: value("A letter.")?,
-                custodians: Vec::new(),
-            };
+            let body = super::statements::hold(
+                SubmissionId(hold),
+                HoldScope::Submissions(vec![SubmissionId(id)]),
+            )?;
             let held = SigningOptions::default().draft(&catalogue, body)?;
             let withdrawn = draft_withdrawal(
                 &contractor,
