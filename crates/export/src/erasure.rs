@@ -490,7 +490,8 @@ fn exposure(document: &mut Document, found: &Findings) {
     if has_left {
         document.paragraph(&format!(
             "While the service had the content, the log recorded {} of these files by the program's staff, and {} of \
-             their submissions in an audit pack with native files. The service cannot erase such copies.",
+             their submissions in an audit pack with native files. The service cannot erase such copies. These counts cover the \
+             submissions listed here. Each submission in a pack is one export, even if the download was interrupted.",
             counted(found.downloads, "download"),
             counted(found.exports, "export"),
         ));

@@ -225,7 +225,13 @@ impl Objects {
         let required = at + sealed_length(length);
         let is_short = length <= CHUNK_BYTES as u64;
         let end = if is_short { required } else { at + HEADER_BYTES as u64 };
-        let (start, found) = self.get(&path, &place, at..end, required).await?;
+        let (start, found) = match (self.get(&path, &place, at..end, required).await, packed) {
+            // The pack is what the operator has to restore.
+            (Err(ObjectError::Missing { .. }), Some((object, _))) => {
+                Err(ObjectError::Missing { object, part: PACK_PART })
+            }
+            (read, _) => read,
+        }?;
         let complete = if packed.is_some() { found >= required } else { found == required };
         let Some(header) = start.first_chunk::<HEADER_BYTES>().filter(|_| complete) else {
             return Err(ObjectError::Length { object, part, found, required });

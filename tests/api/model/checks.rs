@@ -352,6 +352,10 @@ impl World {
         assert_eq!(certificate.recipients.len(), it.copies_of_erased().count());
         let kept = drafts.iter().filter(|at| self.facts.drafts[**at].is_stored);
         assert_eq!(certificate.drafts_not_erased, kept.count());
+        let progress = |by| server.get(format!("/api/v1/cases/{}/progress", case.id)).by(by).send();
+        let done = progress(officer).await.status(200).json();
+        assert!(done["erased"] == 1 && done["total"] == 1 && done["is_running"] == false, "{done}");
+        assert!(progress(&self.offices[seat.program].consumer).await.status.is_client_error());
 
         let request = serde_json::json!({ "of": { "case": case.id }, "reader": "claimant" });
         let package = server

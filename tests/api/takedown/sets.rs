@@ -87,7 +87,7 @@ async fn progress(scene: &Scene, case: Uuid) -> Value {
 }
 
 /// Overwrites a submission's stored files and file lists. The result restores them.
-async fn damage(server: &Server, id: Uuid) -> impl FnOnce() {
+async fn damage(server: &Server, id: Uuid) -> impl FnOnce() + use<> {
     let (vault, mut intact) = (server.service.vault(), Vec::new());
     for file in vault.content_of(id).await.unwrap().0 {
         let record = vault.file_record(id, file).await.unwrap().unwrap();
@@ -245,6 +245,19 @@ async fn an_unreadable_submission_is_named_and_the_others_are_done() {
     assert!(again.is_err(), "its files are banned even so");
 
     repair();
+    let both = json!({ "of": { "submissions": ids }, "reader": "legal", "natives": true });
+    let refused = server
+        .post("/api/v1/packs?purpose=legal")
+        .json(&both)
+        .by(first)
+        .send()
+        .await
+        .status(400)
+        .json();
+    assert!(
+        refused["detail"].as_str().unwrap().contains(&format!("{damaged} is being erased")),
+        "{refused}"
+    );
     server.clock_ahead.fetch_add(61, std::sync::atomic::Ordering::SeqCst);
     let done = follow().await;
     assert_eq!((&done["erased"], &done["failed"]), (&json!(3), &json!([])));
@@ -316,4 +329,111 @@ async fn a_release_right_after_a_hold_ends_has_all_the_work() {
         .status(201);
     assert!(server.service.ledger().people().is_undecided(ids[0]).await.unwrap());
     assert_eq!(scene.create(&admin, "1.0", "evaluation").await.status(201).json()["count"], 2);
+}
+
+async fn findings(
+    scene: &Scene,
+    case: Uuid,
+) -> (attestry_export::erasure::Certificate, attestry_export::erasure::Findings) {
+    let officer = scene.server.service.key(scene.first.thumbprint()).await.unwrap();
+    scene.server.service.checked_certificate_of_case(&officer, case).await.unwrap()
+}
+
+#[tokio::test]
+async fn a_restart_that_destroys_damaged_work_is_counted_and_so_are_its_copies() {
+    const MEMO: &[u8] = &[b'm'; 5000];
+    for file in [String::new(), format!(" {}", attestry_proof::hash::Hash::of(MEMO).to_hex())] {
+        let office = Office::on(crate::api::clock::start().await).await;
+        let [damaged, copy, sound] = [(); 3].map(|()| new_id());
+        for (id, memo) in [(damaged, MEMO), (copy, MEMO), (sound, b"Other work")] {
+            cleared(&office, id, memo).await;
+        }
+        let mut scene = office.scene;
+        let _never_repaired = damage(&scene.server, damaged).await;
+        let case = scene.objected_to(&[format!("{damaged}{file}"), sound.to_string()]).await;
+        scene.server.service.follow_cases().await.unwrap();
+        let (early, found) = findings(&scene, case).await;
+        assert_eq!((early.not_erased, found.copies), (1, 1));
+
+        scene.server = crate::api::clock::restarted(scene.server).await;
+        scene.server.service.follow_cases().await.unwrap();
+        let (certificate, _) = findings(&scene, case).await;
+        let erased =
+            &certificate.erasures.iter().find(|it| it.erased.subject.0 == damaged).unwrap().erased;
+        assert!(erased.objects_deleted > 0 && erased.keys_destroyed > 0, "{erased:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_restart_as_soon_as_an_order_is_in_the_journal_still_bans_its_files() {
+    const MEMO: &[u8] = &[b'm'; 5000];
+    let office = Office::on(crate::api::clock::start().await).await;
+    let (work, mut scene) = (cleared(&office, new_id(), MEMO).await, office.scene);
+    let case = scene.objected_to(&lines(&[work.id])).await;
+    let is_journaled = || !scene.server.service.log().journal().records().unwrap().is_empty();
+    tokio::select! {
+        biased;
+        _ = scene.server.service.follow_cases() => panic!("it ended first"),
+        () = std::future::poll_fn(|_| if is_journaled() { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }) => {}
+    }
+    scene.server = crate::api::clock::restarted(scene.server).await;
+    scene.server.service.follow_cases().await.unwrap();
+    assert_eq!(progress(&scene, case).await["erased"], 1);
+    assert!(
+        Work::with_files(
+            &scene.server,
+            &scene.owner,
+            [&[("brief.txt", b"Another.")], &[("memo.txt", MEMO)]]
+        )
+        .await
+        .is_err()
+    );
+}
+
+#[tokio::test]
+async fn only_a_pack_for_legal_has_quarantined_files_and_only_it_counts_as_an_export() {
+    let scene = Scene::on(crate::api::clock::start().await).await;
+    let (Scene { server, first, .. }, ids) = (&scene, submit(&scene, 1).await);
+    let case = scene.decided_against(&lines(&ids)).await;
+    for (reader, status) in
+        [("contractor", 400), ("reviewer", 400), ("auditor", 400), ("public", 200), ("legal", 200)]
+    {
+        for (natives, status) in [(false, 200), (true, status)] {
+            let request =
+                json!({ "of": { "submissions": ids }, "reader": reader, "natives": natives });
+            server
+                .post("/api/v1/packs?purpose=legal")
+                .json(&request)
+                .by(first)
+                .send()
+                .await
+                .status(status);
+        }
+    }
+    server
+        .step(first, case, &crate::api::support::Step::new("remediating", "erasure-approved"))
+        .await;
+    server.service.follow_cases().await.unwrap();
+    assert_eq!(findings(&scene, case).await.1.exports, 1);
+}
+
+#[tokio::test]
+async fn only_a_pack_for_legal_has_a_held_draft_whose_erasure_is_ordered() {
+    const MEMO: &[u8] = &[b'm'; 5000];
+    let office = Office::on(crate::api::clock::start().await).await;
+    let (work, scene @ Scene { server, first, .. }) =
+        (cleared(&office, new_id(), MEMO).await, &office.scene);
+    let portal = crate::api::portal::Portal::new(server, "portal", &["create"]).await;
+    let (draft, matter) =
+        (portal.prepare_with("copy", "owner@example.org", MEMO.into()).await, matter_id());
+    server.send(&hold(server, first, matter, hold_on(&[draft])), first).await.status(201);
+    let export = |reader| {
+        let request = json!({ "of": { "hold": matter }, "reader": reader, "natives": true });
+        server.post("/api/v1/packs?purpose=legal").json(&request).by(first).send()
+    };
+    export("auditor").await.status(200);
+    scene.objected_to(&lines(&[work.id])).await;
+    server.service.follow_cases().await.unwrap();
+    export("auditor").await.status(400);
+    export("legal").await.status(200);
 }

@@ -346,7 +346,7 @@ pub fn readme(index: &CombinedIndex, about: &About, submissions: usize) -> Strin
         "person.json      what the service stores about the person\n",
     );
     let natives = optional(
-        index.natives,
+        index.natives && crate::readers::shows_file_lists(index.reader),
         "files/           the files of each submission; earlier versions, if included, are in SIDE-vN/\n",
     );
     let text = optional(

@@ -356,12 +356,13 @@ async function showFound(found, isTrusted) {
   page.release = isRelease ? found : null;
   let limit = isRelease ? say("limit-recalls") : isPdf ? say("limit-pages") : say("limit-completeness");
   if (found instanceof StatusExamination) limit = statusAge(found);
-  if (found instanceof CombinedExamination && found.isIncomplete) limit = say("limit-unreadable");
+  const isIncomplete = found instanceof CombinedExamination && found.isIncomplete;
+  if (isIncomplete) limit = say("limit-unreadable");
   if (isTrusted) {
     const seen = found.newest.isWitnessed
       ? say("witnessed")
       : say("unwitnessed");
-    verdict("verified", `${say("verified")}: ${limit}`, say("pack-verified", { size: found.newest.size }), seen);
+    verdict(isIncomplete ? "unconfirmed" : "verified", `${say("verified")}: ${limit}`, say("pack-verified", { size: found.newest.size }), seen);
   } else {
     verdict("unconfirmed", `${say("unconfirmed")}; ${limit}`, say("pack-unconfirmed"),
       say(isRelease ? "release-trust" : "pack-trust"));

@@ -10,7 +10,6 @@ use attestry_proof::payload::{
 };
 use attestry_store::ledger::{Effect, Precondition, SubmissionRecord};
 use attestry_store::sets::in_sets;
-use futures_util::future::join_all;
 use uuid::Uuid;
 
 use super::ClearanceService;
@@ -47,7 +46,7 @@ impl ClearanceService {
         let decisions = undecided.into_iter().map(|submission| async move {
             left_for_later(submission, self.decide_due(submission).await);
         });
-        join_all(decisions).await;
+        in_sets(decisions).await;
         let due = self.kernel.ledger.people().submissions_due(PAGE).await?;
         is_behind |= due.len() == PAGE as usize;
         let words = due.into_iter().map(|record| async move {
@@ -71,11 +70,12 @@ impl ClearanceService {
             self.kernel.ledger.people().submissions_undecided(u32::MAX).await?.chunks(PAGE as usize)
         {
             let mut records = self.kernel.records_of(page).await?;
-            records.retain(|it| it.program == program);
+            records
+                .retain(|it| it.program == program && !it.held && !it.quarantined && !it.withdrawn);
             if !records.is_empty() && started.elapsed() > PENDING_WAIT_MAX {
                 return Err(ServiceError::Busy);
             }
-            join_all(
+            in_sets(
                 records
                     .iter()
                     .map(|it| async { left_for_later(it.id, self.decide_due(it.id).await) }),

@@ -65,19 +65,28 @@ impl LegalService {
         if drafts.is_empty() {
             return Ok(());
         }
-        for order in orders {
-            self.order_copies_of(order, &drafts).await?;
+        for (order, copies) in orders.iter().zip(
+            attestry_store::sets::try_in_sets(
+                orders.iter().map(|it| self.copies_in_drafts(it, &drafts)),
+            )
+            .await?,
+        ) {
+            for target in copies {
+                if !self.is_pending(|other| other.target == target).await? {
+                    self.order_erasure(self.decision_of(order).await?, target).await?;
+                }
+            }
         }
         Ok(())
     }
 
-    async fn order_copies_of(
+    async fn copies_in_drafts(
         &self,
         order: &ErasureRecord,
         drafts: &[Item],
-    ) -> Result<(), ServiceError> {
+    ) -> Result<Vec<ConcernedSubmission>, ServiceError> {
         let Some(record) = self.kernel.ledger.submission(order.target.submission).await? else {
-            return Ok(());
+            return Ok(Vec::new());
         };
         let is_objection = self.clearance.is_objection(order.case).await?;
         let erased: BTreeSet<Hash> = match &order.target.files {
@@ -86,11 +95,12 @@ impl LegalService {
                 self.clearance.bannable(&order.target).await?.into_iter().collect()
             }
             // A contractor who withdraws one submission keeps their other work.
-            None => return Ok(()),
+            None => return Ok(Vec::new()),
         };
         let case = self.kernel.ledger.legal().case(order.case).await?;
         let only = programs_of(case.as_ref().map_or(&record.program, |case| &case.program));
         let owner = self.kernel.key(record.owner).await?.person;
+        let mut found = Vec::new();
         for Item { record: draft, files, .. } in drafts {
             // A submission's own originals go with the whole of it.
             let goes_anyway = draft.id == record.id && order.target.files.is_none();
@@ -102,12 +112,9 @@ impl LegalService {
             if goes_anyway || !is_reached || copies.is_empty() {
                 continue;
             }
-            let target = ConcernedSubmission { submission: draft.vault_id, files: Some(copies) };
-            if !self.is_pending(|other| other.target == target).await? {
-                self.order_erasure(self.decision_of(order).await?, target).await?;
-            }
+            found.push(ConcernedSubmission { submission: draft.vault_id, files: Some(copies) });
         }
-        Ok(())
+        Ok(found)
     }
 
     /// What an order rests on.

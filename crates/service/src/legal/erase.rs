@@ -1,7 +1,7 @@
 //! Destroying what was ordered to be destroyed.
 //!
-//! An order is in the log and in the journal before anything happens. Then, for many orders at once:
-//! fingerprints of the files are kept, the keys are destroyed, the objects, records and payloads are
+//! An order is in the log before anything happens. Then, for many orders at once: fingerprints of the files are kept,
+//! the orders enter the journal, the keys are destroyed, the objects, records and payloads are
 //! deleted and overwritten, every key that wrapped a destroyed one is replaced, and the older
 //! key-encryption keys are destroyed. Only then is it `erased`. Each step can be done again after a crash.
 
@@ -167,26 +167,34 @@ impl LegalService {
     }
 
     async fn erase(&self, orders: &[ErasureRecord]) -> Result<u64, ServiceError> {
-        self.journal(orders).await?;
-        let (mut ready, mut counts, mut unreadable) = (Vec::new(), Vec::new(), Vec::new());
-        for (order, prepared) in
-            orders.iter().cloned().zip(Box::pin(self.prepare_erasures(orders)).await?)
-        {
-            counts.extend(prepared);
-            if prepared.is_some() { &mut ready } else { &mut unreadable }.push(order);
-        }
-        self.note_stuck(&unreadable, &unreadable.iter().map(|it| it.target.submission).collect());
-        for order in unreadable.chunks(1) {
+        // Before the journal: a restart destroys whatever is in it, and could then no longer ban the files or find their copies.
+        let prepared = Box::pin(self.prepare_erasures(orders)).await?;
+        let prepared = BTreeMap::from_iter(orders.iter().map(|it| it.ordered).zip(prepared));
+        let (readable, damaged): (Vec<_>, Vec<_>) =
+            orders.iter().cloned().partition(|it| prepared[&it.ordered].is_some());
+        Box::pin(self.order_copies_in_drafts(&readable)).await?;
+        for order in damaged.chunks(1) {
             left_for_later(
                 order[0].target.submission,
                 Box::pin(self.order_copies_in_drafts(order)).await,
             );
         }
+        if orders.iter().any(|order| !order.journalled) {
+            self.hold_matching_drafts().await?;
+        }
+        let orders = self.kernel.destroyer().not_held(orders.to_vec()).await?;
+        self.journal(&orders).await?;
+        let (mut ready, mut counts, mut unreadable) = (Vec::new(), Vec::new(), Vec::new());
+        for order in orders {
+            let prepared = prepared[&order.ordered];
+            counts.extend(prepared);
+            if prepared.is_some() { &mut ready } else { &mut unreadable }.push(order);
+        }
+        self.note_stuck(&unreadable, &unreadable.iter().map(|it| it.target.submission).collect());
         let orders = &ready[..];
         if orders.is_empty() {
             return Ok(0);
         }
-        Box::pin(self.order_copies_in_drafts(orders)).await?;
         let journal = self.kernel.log.journal().records()?;
         let targets: Vec<&ConcernedSubmission> = orders.iter().map(|order| &order.target).collect();
         let mut left = self.destroy(&journal, targets.clone()).await?;
@@ -419,6 +427,7 @@ impl LegalService {
         // A crash from here on leaves the mark: what is destroyed then is not found again, but old keys
         // and objects without a record may be left.
         journal.note_replaying(true)?;
+        Box::pin(self.count_before_replay(&targets)).await?;
         let left = self.destroy(&records, Vec::from_iter(&targets)).await?;
         self.kernel.destroyer().restored_keys(&records).await?;
         self.kernel.vault.rotate_keys().await?;

@@ -98,6 +98,27 @@ impl LegalService {
         Ok(all)
     }
 
+    /// Counts what a replay of the journal is about to destroy, where that has not happened yet.
+    pub(super) async fn count_before_replay(
+        &self,
+        targets: &[ConcernedSubmission],
+    ) -> Result<(), ServiceError> {
+        let (legal, replayed) = (
+            self.kernel.ledger.legal(),
+            BTreeSet::from_iter(targets.iter().map(|it| it.submission)),
+        );
+        let mut counted = Vec::new();
+        for order in legal.erasures_pending(None, u32::MAX).await? {
+            if order.counted.is_none() && replayed.contains(&order.target.submission) {
+                match count_content(&self.kernel, &order.target).await {
+                    Err(error) if error.is_damage() => {}
+                    counts => counted.push((order.ordered, counts?)),
+                }
+            }
+        }
+        Ok(legal.note_counted(&counted).await?)
+    }
+
     /// Work that was both attested and accepted from this position on: too late for the search, and too early for the bans.
     async fn accepted_since(&self, since: LeafIndex) -> Result<Vec<Uuid>, ServiceError> {
         let end = self.kernel.ledger.head().await?.map_or(0, |head| head.size.0);
@@ -158,39 +179,37 @@ impl Examiner {
     async fn examine_order(&self, order: &ErasureRecord) -> Examined {
         let counts = match order.counted {
             Some(counts) => counts,
-            None => self.count_content(&order.target).await?,
+            None => count_content(&self.kernel, &order.target).await?,
         };
         // No one objected to the files of a draft or a person.
         if is_own_id(order.target.submission) {
             return Ok((counts, Consequences::default()));
         }
-        Ok((
-            counts,
-            self.clearance
-                .consequences_of(order, self.objections.contains(&order.case), &self.indexed)
-                .await?,
-        ))
-    }
-
-    async fn count_content(
-        &self,
-        target: &ConcernedSubmission,
-    ) -> Result<ErasureCounts, ServiceError> {
-        let submission = target.submission;
-        if let Some(files) = &target.files {
-            let stored = self.kernel.vault.stored(submission, files).await?.len() as u64;
-            return Ok(ErasureCounts { keys: stored, objects: stored, payloads: 0 });
+        let mut found = self
+            .clearance
+            .consequences_of(order, self.objections.contains(&order.case), &self.indexed)
+            .await?;
+        if let Some(files) = order.target.files.as_ref().filter(|_| found.is_partial) {
+            // Once a restart has destroyed them, waiting gains nothing.
+            found.is_partial =
+                !self.kernel.vault.stored(order.target.submission, files).await?.is_empty();
         }
-        let (files, objects) = self.kernel.vault.content_of(submission).await?;
-        let payloads = self
-            .kernel
-            .ledger
-            .legal()
-            .payloads_under(&[submission])
-            .await?
-            .pop()
-            .unwrap_or_default();
-        // One key for each file, and the submission's own.
-        Ok(ErasureCounts { keys: files.len() as u64 + 1, objects, payloads })
+        Ok((counts, found))
     }
+}
+
+async fn count_content(
+    kernel: &Kernel,
+    target: &ConcernedSubmission,
+) -> Result<ErasureCounts, ServiceError> {
+    let submission = target.submission;
+    if let Some(files) = &target.files {
+        let stored = kernel.vault.stored(submission, files).await?.len() as u64;
+        return Ok(ErasureCounts { keys: stored, objects: stored, payloads: 0 });
+    }
+    let (files, objects) = kernel.vault.content_of(submission).await?;
+    let payloads =
+        kernel.ledger.legal().payloads_under(&[submission]).await?.pop().unwrap_or_default();
+    // One key for each file, and the submission's own.
+    Ok(ErasureCounts { keys: files.len() as u64 + 1, objects, payloads })
 }

@@ -146,6 +146,7 @@ impl AuditService {
         if request.at.is_some() {
             chosen.items.retain(|item| item.record.stored_at <= gathering.as_of.unix_seconds());
         }
+        Box::pin(self.refuse_pending_erasures(&chosen, &gathering)).await?;
         chosen.about.other = self.describe_items(&chosen.items, request.reader).await?;
         let progress = ExportProgress {
             is_running: true,
@@ -160,6 +161,39 @@ impl AuditService {
             gathering,
             matter,
         })
+    }
+
+    /// Refuses content that is still stored although its erasure is ordered. Only `legal` may have such a draft.
+    async fn refuse_pending_erasures(
+        &self,
+        chosen: &Chosen,
+        gathering: &Gathering,
+    ) -> Result<(), ServiceError> {
+        let request = gathering.request;
+        if !super::shows_file_lists(request.reader) {
+            return Ok(());
+        }
+        for order in self.kernel.ledger.legal().erasures_pending(None, u32::MAX).await? {
+            let id = order.target.submission;
+            if request.has_files()
+                && request.reader != Reader::Legal
+                && let Some(draft) = chosen.items.iter().find(|it| it.record.vault_id == id)
+            {
+                return Err(request.files_refused(&format!(
+                    "draft {} has content whose erasure is ordered",
+                    draft.record.id
+                )));
+            }
+            if order.target.files.is_none()
+                && chosen.submissions.contains(&id)
+                && let Err(ServiceError::Erased { .. }) = self.gather_readable(id, gathering).await
+            {
+                return Err(refused(format!(
+                    "submission {id} is being erased; export again when that is complete"
+                )));
+            }
+        }
+        Ok(())
     }
 
     /// A selection is signed under its first member, so it cannot be empty.

@@ -15,6 +15,7 @@ mod stream;
 mod writer;
 
 use attestry_export::Dossier;
+use attestry_export::shows_file_lists;
 use attestry_proof::{
     cose::{ContentType, Header, Subject, UnsignedStatement, statement::Algorithm},
     format::FormatVersion,
@@ -53,35 +54,45 @@ pub struct PackRequest {
 }
 
 impl PackRequest {
-    /// A pack must not take files to a consumer that a release would keep from them.
+    /// Whether the pack has files.
+    const fn has_files(&self) -> bool {
+        self.natives && shows_file_lists(self.reader)
+    }
+
+    /// A pack must not take files to a reader from whom the service would keep them.
     fn require_deliverable(
         &self,
         record: &attestry_store::ledger::SubmissionRecord,
         size: TreeSize,
     ) -> Result<(), ServiceError> {
-        if !self.natives
-            || self.reader != Reader::Consumer
-            || record.erased
-            || record.opened.0 >= size.0
-        {
+        if !self.has_files() || record.ordered || record.opened.0 >= size.0 {
             return Ok(());
         }
-        let obstacle = if record.held || record.state() != attestry_policy::words::State::Cleared {
-            "is not cleared"
-        } else if record.last_attested.is_some_and(|it| it.0 >= size.0) {
-            "was amended after that log size"
-        } else {
-            return Ok(());
+        let obstacle = match self.reader {
+            Reader::Legal => return Ok(()),
+            _ if record.held || record.quarantined => "is quarantined or on legal hold",
+            Reader::Consumer if record.state() != attestry_policy::words::State::Cleared => {
+                "is not cleared"
+            }
+            Reader::Consumer if record.last_attested.is_some_and(|it| it.0 >= size.0) => {
+                "was amended after that log size"
+            }
+            _ => return Ok(()),
         };
-        Err(scope::refused(format!(
-            "submission {} {obstacle}, so a consumer may not have its files; export without files",
-            record.id
-        )))
+        Err(self.files_refused(&format!("submission {} {obstacle}", record.id)))
+    }
+
+    fn files_refused(&self, reason: &str) -> ServiceError {
+        let reader = self.reader.as_str();
+        scope::refused(format!(
+            "{reason}, so a pack for {reader} may not have its files; export without files, or select other submissions"
+        ))
     }
 
     /// What is logged of it: for whom, whether the files go along, and what whoever asked says.
     fn note(&self, pack: &str, said: Option<&Line>) -> Result<Line, ServiceError> {
-        let files = if self.natives { "with files" } else { crate::kernel::access::WITHOUT_FILES };
+        let files =
+            if self.has_files() { "with files" } else { crate::kernel::access::WITHOUT_FILES };
         let mut note = format!("{pack} for {}, {files}", self.reader.as_str());
         if let Some(said) = said {
             note.push_str(": ");
@@ -158,6 +169,7 @@ impl AuditService {
         let mut gathered = self.gather(submission, gathering).await?;
         gathered.dossier.check().map_err(|fault| ServiceError::PackIncomplete { fault })?;
         read_ahead::probe(&self.kernel.vault, submission, gathered.dossier.natives()).await?;
+        self.require_sendable(&gathered.dossier).await?;
         Ok(gathered)
     }
 

@@ -49,18 +49,18 @@ impl AuditService {
         for native in dossier.natives() {
             md5.insert(native.sha256, natives.write(dossier.index.subject.0, &native, &mut pack)?);
         }
-        for record in runtime
-            .block_on(self.kernel.records_of(&[dossier.index.subject.0]))
-            .map_err(io::Error::other)?
-        {
-            require_sendable(&dossier, &record).map_err(io::Error::other)?;
-        }
+        runtime.block_on(self.require_sendable(&dossier)).map_err(io::Error::other)?;
         let mut load_file = dossier.load_file(md5);
         if is_production {
             let lines = natives.lines(&dossier, &people, pack::FILES);
             load_file = (production::header() + &lines).into_bytes();
         }
         self.finish_pack(&mut dossier, pack, (&load_file, Vec::new())).map(drop)
+    }
+
+    pub(super) async fn require_sendable(&self, dossier: &Dossier) -> Result<(), ServiceError> {
+        let record = self.kernel.ledger.submission(dossier.index.subject.0).await?;
+        record.map_or(Ok(()), |record| require_sendable(dossier, &record))
     }
 
     /// Ends a pack with its load file, signature and index. The index also lists the files stored `elsewhere`.

@@ -29,6 +29,7 @@ use uuid::Uuid;
 use super::{
     super::recipients::RECIPIENTS_MAX, findings::count_copies_taken, restored::is_repeated,
 };
+use crate::kernel::own_ids::is_own_id;
 use crate::{
     ServiceError,
     kernel::{access::is_export_of_records, genesis::timestamp},
@@ -236,6 +237,10 @@ impl LegalService {
         if !erasures.is_empty() {
             Box::pin(self.check_erasures(case, &erasures, &mut findings)).await?;
         }
+        let erased = erasures.iter().map(|it| it.erased.subject.0);
+        let originals =
+            erased.chain(submissions.iter().chain(&findings.quarantined).copied()).collect();
+        self.count_copies(&originals, &mut findings).await?;
         let certificate = Certificate {
             case: SubmissionId(case),
             ground: self.ground_of_case(record),
@@ -265,12 +270,16 @@ impl LegalService {
         (proof, signed): (&mut Proof, &mut HashMap<Hash, bool>),
         findings: &mut Findings,
     ) -> Result<Vec<Erasure>, ServiceError> {
+        let mut is_closed = false;
         let (mut orders, mut found, mut opened) = (HashMap::new(), Vec::new(), Vec::new());
         self.kernel
             .visit_payloads(submission, |entry, payload, bytes| match payload {
                 Payload::ErasureOrdered(order)
                     if order.body().case.0 == case || is_repeated(order.body()) =>
                 {
+                    // Unlike a draft, a submission cannot be read once its erasure is ordered.
+                    is_closed |=
+                        order.body().scope == ErasureScope::Everything && !is_own_id(submission);
                     orders.insert(entry.leaf_hash, (entry.index, bytes, order.body().clone()));
                 }
                 Payload::Erased(erased) => {
@@ -287,7 +296,7 @@ impl LegalService {
                         entries,
                     ));
                 }
-                Payload::Access(access) if !is_export_of_records(access.body()) => {
+                Payload::Access(access) if !is_closed && !is_export_of_records(access.body()) => {
                     opened.push((entry.index.0, access.body().act, access.body().object));
                 }
                 _ => {}

@@ -205,11 +205,13 @@ impl LegalService {
         let id = target.submission;
         let mut files = target.files.clone();
         let mut accesses: Vec<Access> = Vec::new();
-        let (mut is_erased, mut gone) = (false, BTreeSet::new());
+        let (mut is_erased, mut gone, mut last_order) = (false, BTreeSet::new(), None);
         let statuses = exposure.clearances.entry(id).or_default();
         self.kernel
             .visit_payloads(id, |entry, payload, _| match payload {
                 Payload::Access(access) if !is_erased => accesses.push(access.body().clone()),
+                // A single file can be exported until it is destroyed.
+                Payload::Erased(erased) => is_erased |= last_order == Some(erased.body().order.0),
                 Payload::Status(_) => statuses.add(entry.index, &payload),
                 Payload::ErasureOrdered(order) => match (&order.body().scope, &mut files) {
                     (ErasureScope::Everything, _) => is_erased = true,
@@ -219,7 +221,9 @@ impl LegalService {
                         if order.body().case.0 == case {
                             files.extend(erased.iter().map(|it| it.0));
                         }
-                        is_erased |= !files.is_empty() && files.iter().all(|it| gone.contains(it));
+                        if !files.is_empty() && files.iter().all(|it| gone.contains(it)) {
+                            last_order.get_or_insert(entry.leaf_hash);
+                        }
                     }
                     _ => {}
                 },

@@ -86,7 +86,7 @@ impl LegalService {
         Ok(left)
     }
 
-    /// Whether every flagged copy of a case's content has been decided about since, so that none is still offered unseen.
+    /// Whether every flagged copy of a case's content has been decided about since or is not cleared, so that none is still offered unseen.
     pub(super) async fn are_copies_decided(
         &self,
         record: &CaseRecord,
@@ -99,7 +99,14 @@ impl LegalService {
         .await?
         .concat()
         {
-            if self.kernel.ledger.people().is_undecided(copy.submission).await? {
+            if self.kernel.ledger.people().is_undecided(copy.submission).await?
+                && self
+                    .kernel
+                    .ledger
+                    .submission(copy.submission)
+                    .await?
+                    .is_some_and(|it| !it.cleared.is_empty())
+            {
                 return Ok(false);
             }
         }
@@ -192,27 +199,31 @@ impl LegalService {
         Ok(false)
     }
 
-    /// Adds what lies outside these submissions: copies in others, reported uses, and records that a restore may have lost.
+    /// Counts the other submissions that have a copy of these, whether or not these are erased yet.
+    pub(super) async fn count_copies(
+        &self,
+        originals: &BTreeSet<Uuid>,
+        found: &mut Findings,
+    ) -> Result<(), ServiceError> {
+        let flagged = attestry_store::sets::try_in_sets(
+            originals.iter().map(|id| self.intake.flagged_for(*id)),
+        )
+        .await?;
+        let copies = BTreeSet::from_iter(flagged.iter().flatten().map(|it| it.submission));
+        let mut copies = self.kernel.records_of(&Vec::from_iter(&copies - originals)).await?;
+        copies.retain(|it| !it.ordered);
+        found.copies = copies.len();
+        found.copies_cleared = copies.iter().filter(|it| !it.cleared.is_empty()).count();
+        Ok(())
+    }
+
+    /// Adds what lies outside these submissions: reported uses, and records that a restore may have lost.
     pub(super) async fn add_leftovers(
         &self,
         case: Uuid,
         targets: &[ConcernedSubmission],
         found: &mut Findings,
     ) -> Result<(), ServiceError> {
-        let mut copies = BTreeSet::new();
-        for target in targets {
-            copies.extend(
-                self.intake.flagged_for(target.submission).await?.iter().map(|it| it.submission),
-            );
-        }
-        copies.retain(|copy| targets.iter().all(|it| it.submission != *copy));
-        for copy in copies {
-            if let Some(copy) = self.kernel.ledger.submission(copy).await?.filter(|it| !it.ordered)
-            {
-                found.copies += 1;
-                found.copies_cleared += usize::from(!copy.cleared.is_empty());
-            }
-        }
         found.has_lost_records = self.may_have_lost_records(targets).await?;
         self.add_uses(case, targets, found).await
     }

@@ -62,13 +62,14 @@ impl Scope for SqlLedger {
     }
 
     fn erasure_stages(&self, case: Uuid) -> Answer<'_, [u64; 5]> {
+        // A stage is 1 once ordered, plus 1 once in the journal and 2 once searched. 5 is erased.
         let sql = format!(
-            "WITH listed AS MATERIALIZED (SELECT CASE WHEN submissions.erased_index IS NOT NULL OR files = x'' THEN 4
-                 ELSE coalesce((SELECT max(1 + journalled + iif(keys IS NULL, 0, 1)) FROM erasures
+            "WITH listed AS MATERIALIZED (SELECT CASE WHEN submissions.erased_index IS NOT NULL OR files = x'' THEN 5
+                 ELSE coalesce((SELECT max(1 + journalled + iif(keys IS NULL, 0, 2)) FROM erasures
                      WHERE erasures.submission = submissions.id AND erasures.erased_index IS NULL), 0) END AS stage, {} AS held
                  FROM case_submissions CROSS JOIN submissions ON submissions.id = submission WHERE case_id = ?)
              SELECT count(*), count(*) FILTER (WHERE stage >= 1), count(*) FILTER (WHERE stage >= 3),
-                 count(*) FILTER (WHERE stage = 4), count(*) FILTER (WHERE held AND stage < 2) FROM listed",
+                 count(*) FILTER (WHERE stage = 5), count(*) FILTER (WHERE held AND stage IN (0, 1, 3)) FROM listed",
             super::facts::is_held()
         );
         Box::pin(async move {
