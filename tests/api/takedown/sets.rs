@@ -245,10 +245,10 @@ async fn an_unreadable_submission_is_named_and_the_others_are_done() {
     assert!(again.is_err(), "its files are banned even so");
 
     repair();
-    let both = json!({ "of": { "submissions": ids }, "reader": "legal", "natives": true });
+    let erasing = json!({ "of": { "submissions": [damaged] }, "reader": "legal", "natives": true });
     let refused = server
         .post("/api/v1/packs?purpose=legal")
-        .json(&both)
+        .json(&erasing)
         .by(first)
         .send()
         .await

@@ -140,13 +140,13 @@ impl AuditService {
         let mut gathering = self.begin_gathering(request, format, snapshot).await?;
         gathering.only_case =
             matter.as_ref().filter(|_| !request.reader.is_shown_all()).map(|it| it.response.case);
-        if chosen.named.is_none() {
-            Box::pin(self.require_any_readable(&chosen.submissions, &gathering)).await?;
-        }
         if request.at.is_some() {
             chosen.items.retain(|item| item.record.stored_at <= gathering.as_of.unix_seconds());
         }
         Box::pin(self.refuse_pending_erasures(&chosen, &gathering)).await?;
+        if chosen.named.is_none() {
+            Box::pin(self.require_any_readable(&chosen.submissions, &gathering)).await?;
+        }
         chosen.about.other = self.describe_items(&chosen.items, request.reader).await?;
         let progress = ExportProgress {
             is_running: true,
