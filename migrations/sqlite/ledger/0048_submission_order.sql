@@ -44,10 +44,11 @@ CREATE TABLE submissions (
     kept_from INTEGER NOT NULL DEFAULT 0
 ) STRICT;
 
-CREATE INDEX submissions_by_owner ON submissions (owner, opened_index);
-CREATE INDEX submissions_undecided ON submissions (opened_index) WHERE decision_due = 1;
-CREATE INDEX submissions_by_program ON submissions (program, opened_index);
-CREATE INDEX submissions_due ON submissions (opened_index) WHERE published IS NOT CASE
+-- Each index ends with the ID, which queries select and sort by.
+CREATE INDEX submissions_by_owner ON submissions (owner, opened_index, id);
+CREATE INDEX submissions_undecided ON submissions (opened_index, id) WHERE decision_due = 1;
+CREATE INDEX submissions_by_program ON submissions (program, opened_index, id);
+CREATE INDEX submissions_due ON submissions (opened_index, id) WHERE published IS NOT CASE
     WHEN erased_index IS NOT NULL THEN 'erased'
     WHEN withdrawn = 1 THEN 'withdrawn'
     WHEN published IS NULL AND cleared = 0 THEN NULL
@@ -55,15 +56,15 @@ CREATE INDEX submissions_due ON submissions (opened_index) WHERE published IS NO
     WHEN cleared <> 0 THEN 'cleared'
     ELSE 'uncleared' END
   OR (published = 'cleared' AND published_purposes <> cleared);
-CREATE INDEX submissions_case_due ON submissions (opened_index) WHERE case_due = 1;
-CREATE INDEX submissions_kept ON submissions (program, kept_from) WHERE ordered_index IS NULL;
-CREATE INDEX submissions_unscanned ON submissions (opened_index) WHERE
+CREATE INDEX submissions_case_due ON submissions (opened_index, id) WHERE case_due = 1;
+CREATE INDEX submissions_kept ON submissions (program, kept_from, id) WHERE ordered_index IS NULL;
+CREATE INDEX submissions_unscanned ON submissions (opened_index, id) WHERE
     attested = 127 AND withdrawn = 0 AND ordered_index IS NULL AND attested_index > coalesce(scan_index, -1);
-CREATE INDEX submissions_waiting ON submissions (program, opened_index) WHERE
+CREATE INDEX submissions_waiting ON submissions (program, opened_index, id) WHERE
     attested = 127 AND withdrawn = 0 AND ordered_index IS NULL AND (review_index IS NULL OR review_index < attested_index);
-CREATE INDEX submissions_sent_back ON submissions (program, opened_index) WHERE
+CREATE INDEX submissions_sent_back ON submissions (program, opened_index, id) WHERE
     review_accepted = 0 AND withdrawn = 0 AND ordered_index IS NULL AND review_index > attested_index;
-CREATE INDEX submissions_cleared ON submissions (program, opened_index) WHERE cleared <> 0 AND withdrawn = 0;
+CREATE INDEX submissions_cleared ON submissions (program, opened_index, id) WHERE cleared <> 0 AND withdrawn = 0;
 CREATE TRIGGER status_check_after_statement AFTER UPDATE OF said_index ON submissions
 WHEN new.published IS NOT NULL AND EXISTS (SELECT 1 FROM release_members WHERE submission = new.id)
 BEGIN
@@ -77,5 +78,5 @@ CREATE INDEX submissions_at ON submissions (program, CASE
      WHEN review_index > coalesce(attested_index, -1) THEN iif(review_accepted = 1, 'reviewed', 'sent-back')
      WHEN attested = 127 THEN 'attested'
      ELSE 'received' END, opened_index,
-    erased_index, ordered_index, quarantined, withdrawn, cleared, review_index, attested_index, review_accepted, attested);
+    erased_index, ordered_index, quarantined, withdrawn, cleared, review_index, attested_index, review_accepted, attested, id);
 CREATE INDEX submissions_quarantined ON submissions (id) WHERE quarantined > 0 AND erased_index IS NULL;

@@ -4,7 +4,7 @@ use sqlx::SqlitePool;
 
 /// The migration that prepares the copy. The next one removes the old table.
 pub(super) const STEP: i64 = 48;
-const PAGE: u32 = 50_000;
+const PAGE: u32 = 20_000;
 
 pub(super) async fn copy(writer: &SqlitePool) -> Result<(), sqlx::Error> {
     const COUNTS: &str =
