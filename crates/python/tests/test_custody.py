@@ -64,7 +64,7 @@ class TestNextSteps:
             assert "0.0% to 100.0%" in cli("regrade", found["runs"][1], "--judge", f"{LOCAL}/broken", exits=1)
         assert f"Agreement with its judge, {LOCAL}/judge: 100.0%" in cli("check", again["proof"], *TRUST)
         assert "different judges" in cli("compare", again["proof"], found["runs"][1])
-        assert f"judge: {LOCAL}/plain at 127.0.0.1" in printed("lineage", lab.ids["pears"])
+        assert f"judge: {LOCAL}/plain at 127.0.0.1" in printed("lineage", lab.ids["quinces"])
 
     def test_inspect_runs_two_models_and_scores_with_another_judge(self, cli):
         log = evaluate("pair", [agent(mixed, "one"), agent(GARBAGE, "other")])
