@@ -42,7 +42,7 @@ impl Service {
     /// Publishes the recalls that a raise of the format version or a crash has left, before a consumer can ask for them.
     async fn publish_pending_statuses(&self) {
         loop {
-            match Box::pin(self.clearance.check_statuses()).await {
+            match Box::pin(self.clearance.check_statuses(None)).await {
                 Ok(true) => {}
                 Ok(false) => return,
                 Err(error) => {

@@ -9,6 +9,7 @@ mod facade;
 pub mod flags;
 mod queue;
 pub(crate) mod recall;
+mod retries;
 pub mod review;
 pub mod show;
 pub mod status;
@@ -41,6 +42,10 @@ pub(crate) struct ClearanceService {
     deciding: [tokio::sync::Mutex<()>; 64],
     /// Held while the copies of claimed content are flagged.
     followed_claims: tokio::sync::Mutex<duplicates::Followed>,
+    /// Decisions that could not be made.
+    failed_decisions: retries::Retries,
+    /// Statuses that could not be published.
+    failed_statuses: retries::Retries,
     /// Renders pages of PDF files.
     pub(crate) drawer: Slot<Arc<PageDrawer>>,
     /// Converts Office documents to PDF, and caches the result.
@@ -75,6 +80,8 @@ impl ClearanceService {
             intake: Opaque::new(Arc::clone(intake)),
             deciding: std::array::from_fn(|_| tokio::sync::Mutex::new(())),
             followed_claims: tokio::sync::Mutex::default(),
+            failed_decisions: retries::Retries::new(),
+            failed_statuses: retries::Retries::new(),
             drawer: Slot::new(),
             documents: Slot::new(),
             looks: Mutex::new(LruCache::new(show::LOOKS_MAX)),

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// Submissions in one question.
-const PAGE: u32 = 100;
+pub(super) const PAGE: u32 = 100;
 /// Statuses that are checked in one round; most of them need nothing published.
 const CHECKS_PAGE: u32 = 500;
 /// How long a release waits for pending decisions, well within the time that a request has.
@@ -41,19 +41,14 @@ impl ClearanceService {
     /// # Errors
     /// A failing store.
     pub(crate) async fn publish_due(&self) -> Result<bool, ServiceError> {
-        let undecided = self.kernel.ledger.people().submissions_undecided(PAGE).await?;
-        let mut is_behind = undecided.len() == PAGE as usize;
-        let decisions = undecided.into_iter().map(|submission| async move {
-            left_for_later(submission, self.decide_due(submission).await);
-        });
-        in_sets(decisions).await;
-        let due = self.kernel.ledger.people().submissions_due(PAGE).await?;
-        is_behind |= due.len() == PAGE as usize;
-        let words = due.into_iter().map(|record| async move {
-            left_for_later(record.id, self.publish_status(record.id).await);
-        });
-        in_sets(words).await;
-        is_behind |= self.check_statuses().await.unwrap_or_else(|error| {
+        let (decisions, statuses) = (&self.failed_decisions, &self.failed_statuses);
+        let undecided =
+            self.kernel.ledger.people().submissions_undecided(decisions.limit()).await?;
+        let mut is_behind = decisions.round(undecided, |id| self.decide_due(id)).await;
+        let due = self.kernel.ledger.people().submissions_due(statuses.limit()).await?;
+        let due = Vec::from_iter(due.iter().map(|record| record.id));
+        is_behind |= statuses.round(due, |id| self.publish_status(id)).await;
+        is_behind |= self.check_statuses(None).await.unwrap_or_else(|error| {
             setback::note("suspensions and recalls could not be checked", &error);
             false
         });
@@ -85,10 +80,14 @@ impl ClearanceService {
         Ok(())
     }
 
-    /// Publishes a page of changes between suspended and recalled; answers whether there may be more.
-    pub(crate) async fn check_statuses(&self) -> Result<bool, ServiceError> {
+    /// Publishes a page of changes between suspended and recalled; answers whether there may be more. With a `hold`, only
+    /// those under it, which then do not wait behind a large erasure.
+    pub(crate) async fn check_statuses(&self, hold: Option<Uuid>) -> Result<bool, ServiceError> {
         let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(false) };
-        let requests = store.status_checks(CHECKS_PAGE).await?;
+        let requests = match hold {
+            Some(hold) => store.status_checks_under(hold, CHECKS_PAGE).await?,
+            None => store.status_checks(CHECKS_PAGE).await?,
+        };
         let submissions: BTreeSet<Uuid> =
             requests.iter().map(|(_, submission)| *submission).collect();
         let checks = submissions.into_iter().map(|submission| async move {

@@ -62,6 +62,11 @@ impl Service {
     /// # Errors
     /// A failing store.
     pub fn catch_up(&self) -> BoxFuture<'_, Result<(), ServiceError>> {
+        Box::pin(async { self.catch_up_page().await.map(drop) })
+    }
+
+    /// Returns whether more decisions or statuses may be due.
+    fn catch_up_page(&self) -> BoxFuture<'_, Result<bool, ServiceError>> {
         Box::pin(async {
             if let Err(error) = Box::pin(self.legal.hold_later_matches()).await {
                 setback::note("new matches could not be put under their legal holds", &error);
@@ -90,7 +95,7 @@ impl Service {
             if let Err(error) = Box::pin(self.portal.follow_drafts()).await {
                 setback::note("events about drafts could not be recorded", &error);
             }
-            followed
+            followed.map(|()| is_behind)
         })
     }
 
@@ -128,7 +133,11 @@ impl Task<Service> for CatchUp {
     }
 
     fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
-        Box::pin(async { service.catch_up().await.map(|()| Next::Tick) })
+        const PAUSE_WHEN_BEHIND: Duration = Duration::from_millis(20);
+        Box::pin(async {
+            let is_behind = service.catch_up_page().await?;
+            Ok(if is_behind { Next::After(PAUSE_WHEN_BEHIND) } else { Next::Tick })
+        })
     }
 }
 

@@ -200,7 +200,10 @@ impl RegistrationService {
                 left_for_later(submission, self.clearance.answer_withdrawal(submission).await);
             }
             FollowUp::HoldChanged(hold) => {
-                left_for_later(hold, Box::pin(self.clearance.check_statuses()).await.map(drop));
+                left_for_later(
+                    hold,
+                    Box::pin(self.clearance.check_statuses(Some(hold))).await.map(drop),
+                );
             }
             FollowUp::MoveCase(case) => {
                 left_for_later(case, self.legal.follow_said_in(case).await);

@@ -59,6 +59,15 @@ pub trait Recalls: Send + Sync {
     /// Submissions whose status has to be checked, each with the number of that request, oldest first.
     fn status_checks(&self, limit: u32) -> BoxFuture<'_, Result<Vec<(i64, Uuid)>, StoreError>>;
 
+    /// The same for the submissions that a legal hold covers or covered. A store may include others.
+    fn status_checks_under(
+        &self,
+        _hold: Uuid,
+        limit: u32,
+    ) -> BoxFuture<'_, Result<Vec<(i64, Uuid)>, StoreError>> {
+        self.status_checks(limit)
+    }
+
     /// Notes that these requests are done.
     fn note_checked<'a>(&'a self, requests: &'a [i64]) -> BoxFuture<'a, Result<(), StoreError>>;
 

@@ -27,7 +27,7 @@ const ADD_MATCH: &str = "INSERT INTO held_submissions (submission, hold, matched
      ON CONFLICT (submission, hold) DO NOTHING";
 
 /// The submissions that the hold `?1` covers, or covered until its release.
-pub(super) fn covered() -> String {
+pub(in crate::sql) fn covered() -> String {
     const IN_TIME: &str = "(released_index IS NULL OR opened_index < released_index)";
     let same_holder = keys_of_holder("contractor FROM holds WHERE id = ?1");
     let reaches = reaches("submissions.program");

@@ -1,6 +1,6 @@
 //! Holds, takedown cases and erasure.
 
-mod coverage;
+pub(super) mod coverage;
 pub(super) mod custodians;
 mod duplicates;
 pub(super) mod effects;

@@ -195,6 +195,20 @@ impl Recalls for SqlLedger {
         .boxed()
     }
 
+    fn status_checks_under(
+        &self,
+        hold: Uuid,
+        limit: u32,
+    ) -> BoxFuture<'_, Result<Vec<(i64, Uuid)>, StoreError>> {
+        async move {
+            let sql = format!("SELECT id, submission FROM status_checks WHERE submission IN ({}) ORDER BY id LIMIT ?2", crate::sql::legal::coverage::covered());
+            let query = db::query_as(sqlx::AssertSqlSafe(sql)).bind(hold.as_bytes().as_slice());
+            let rows: Vec<(i64, Vec<u8>)> = query.bind(limit).fetch_all(&self.readers).await?;
+            rows.iter().map(|(id, submission)| Ok((*id, submission_of(submission)?))).collect()
+        }
+        .boxed()
+    }
+
     fn note_checked<'a>(&'a self, requests: &'a [i64]) -> BoxFuture<'a, Result<(), StoreError>> {
         async move {
             let mut transaction = self.writer.begin().await?;
