@@ -26,7 +26,7 @@ mod routing;
 mod same;
 mod scope;
 mod search;
-mod sets;
+pub mod sets;
 mod sides;
 mod unstated;
 

@@ -42,7 +42,7 @@ async fn submit(scene: &Scene, count: usize) -> Vec<Uuid> {
 }
 
 /// The number of verified members, and the pack.
-async fn export(
+pub async fn export(
     scene: &Scene,
     ids: &[Uuid],
     natives: bool,
@@ -87,7 +87,7 @@ async fn progress(scene: &Scene, case: Uuid) -> Value {
 }
 
 /// Overwrites a submission's stored files and file lists. The result restores them.
-async fn damage(server: &Server, id: Uuid) -> impl FnOnce() + use<> {
+pub async fn damage(server: &Server, id: Uuid) -> impl FnOnce() + use<> {
     let (vault, mut intact) = (server.service.vault(), Vec::new());
     for file in vault.content_of(id).await.unwrap().0 {
         let record = vault.file_record(id, file).await.unwrap().unwrap();
@@ -436,4 +436,77 @@ async fn only_a_pack_for_legal_has_a_held_draft_whose_erasure_is_ordered() {
     server.service.follow_cases().await.unwrap();
     export("auditor").await.status(400);
     export("legal").await.status(200);
+}
+
+#[tokio::test]
+async fn a_hold_that_comes_during_the_search_for_copies_stops_the_erasure() {
+    let office = Office::on(crate::api::clock::start().await).await;
+    let (work, scene @ Scene { server, first, .. }) =
+        (cleared(&office, new_id(), &[b'm'; 5000]).await, &office.scene);
+    let case = scene.objected_to(&lines(&[work.id])).await;
+    let safeguards = || server.service.log().journal().safeguards().unwrap().len();
+    let (before, mut erasing) = (safeguards(), Box::pin(server.service.follow_cases()));
+    // The search ends by journaling its bans.
+    tokio::select! {
+        biased;
+        _ = &mut erasing => panic!("it ended first"),
+        () = std::future::poll_fn(|_| if safeguards() > before { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }) => {}
+    }
+    server
+        .send(
+            &hold(server, first, matter_id(), attestry_proof::payload::hold::HoldScope::Program),
+            first,
+        )
+        .await
+        .status(201);
+    erasing.await.unwrap();
+    let expected = json!({ "is_running": true, "total": 1, "ordered": 1, "searched": 1, "erased": 0, "held": 1, "failed": [] });
+    assert_eq!(progress(scene, case).await, expected);
+    assert_eq!(server.service.vault().not_destroyed(&[work.id]).await.unwrap(), [work.id]);
+}
+
+#[tokio::test]
+async fn the_exposure_and_the_certificate_count_the_same_exports_of_an_erased_file() {
+    const MEMO: &[u8] = &[b'm'; 5000];
+    let office = Office::on(crate::api::clock::start().await).await;
+    let (id, scene @ Scene { server, first, .. }) =
+        (cleared(&office, new_id(), MEMO).await.id, &office.scene);
+    let case = scene
+        .objected_to(&[format!("{id} {}", attestry_proof::hash::Hash::of(MEMO).to_hex())])
+        .await;
+    export(scene, &[id], true).await;
+    server.service.follow_cases().await.unwrap();
+    export(scene, &[id], true).await;
+    let rows = server
+        .get(format!("/api/v1/cases/{case}/exposure?purpose=legal"))
+        .by(first)
+        .send()
+        .await
+        .status(200)
+        .json();
+    let exported = rows.as_array().unwrap().iter().find(|it| it["activity"] == "exported").unwrap();
+    assert_eq!((&exported["count"], findings(scene, case).await.1.exports), (&json!(1), 1));
+}
+
+#[tokio::test]
+async fn a_hold_checks_the_statuses_of_its_own_work_and_of_no_other() {
+    let scene = crate::api::releases::Scene::on(crate::api::clock::start().await).await;
+    let server = &scene.server;
+    let admin = server.person(&["admin"], "eve@example.org").await;
+    let officer = server.person(&["legal"], "lena@example.org").await;
+    let (ids, matters) =
+        ([scene.cleared().await.id, scene.cleared().await.id], [matter_id(), matter_id()]);
+    scene.create(&admin, "1.0", "evaluation").await.status(201);
+    for (id, matter) in ids.into_iter().zip(matters) {
+        server.send(&hold(server, &officer, matter, hold_on(&[id])), &officer).await.status(201);
+    }
+    server.settle().await;
+    // The end of a hold requests a check of every suspended member.
+    server
+        .send(&crate::api::support::hold_release(server, &officer, matters[0]), &officer)
+        .await
+        .status(201);
+    let left =
+        server.service.ledger().releases().recalls().unwrap().status_checks(10).await.unwrap();
+    assert_eq!(Vec::from_iter(left.iter().map(|(_, id)| *id)), ids[1..]);
 }

@@ -29,7 +29,6 @@ use uuid::Uuid;
 use super::{
     super::recipients::RECIPIENTS_MAX, findings::count_copies_taken, restored::is_repeated,
 };
-use crate::kernel::own_ids::is_own_id;
 use crate::{
     ServiceError,
     kernel::{access::is_export_of_records, genesis::timestamp},
@@ -277,9 +276,8 @@ impl LegalService {
                 Payload::ErasureOrdered(order)
                     if order.body().case.0 == case || is_repeated(order.body()) =>
                 {
-                    // Unlike a draft, a submission cannot be read once its erasure is ordered.
                     is_closed |=
-                        order.body().scope == ErasureScope::Everything && !is_own_id(submission);
+                        super::findings::order_ends_access(submission, &order.body().scope);
                     orders.insert(entry.leaf_hash, (entry.index, bytes, order.body().clone()));
                 }
                 Payload::Erased(erased) => {

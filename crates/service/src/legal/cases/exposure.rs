@@ -210,11 +210,13 @@ impl LegalService {
         self.kernel
             .visit_payloads(id, |entry, payload, _| match payload {
                 Payload::Access(access) if !is_erased => accesses.push(access.body().clone()),
-                // A single file can be exported until it is destroyed.
                 Payload::Erased(erased) => is_erased |= last_order == Some(erased.body().order.0),
                 Payload::Status(_) => statuses.add(entry.index, &payload),
                 Payload::ErasureOrdered(order) => match (&order.body().scope, &mut files) {
-                    (ErasureScope::Everything, _) => is_erased = true,
+                    (scope, _) if super::findings::order_ends_access(id, scope) => is_erased = true,
+                    (ErasureScope::Everything, _) => {
+                        last_order.get_or_insert(entry.leaf_hash);
+                    }
                     // A case forgets the hashes of the files that it has erased.
                     (ErasureScope::Files(erased), Some(files)) => {
                         gone.extend(erased.iter().map(|it| it.0));

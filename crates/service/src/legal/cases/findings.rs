@@ -51,6 +51,11 @@ fn target_of(erasure: &Erasure) -> ConcernedSubmission {
     ConcernedSubmission { submission: erasure.erased.subject.0, files }
 }
 
+/// Whether content is unreadable from its erasure order on. A draft or a single file can be exported until it is destroyed.
+pub(super) fn order_ends_access(subject: Uuid, scope: &ErasureScope) -> bool {
+    *scope == ErasureScope::Everything && !crate::kernel::own_ids::is_own_id(subject)
+}
+
 /// Adds the accesses to one submission that took a copy of what these erasures of it destroyed.
 pub(super) fn count_copies_taken(found: &mut Findings, erasures: &[Erasure], opened: &[Opened]) {
     for (index, act, object) in opened {
