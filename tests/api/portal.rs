@@ -220,6 +220,39 @@ async fn a_draft_waits_until_it_is_erased_and_a_hold_prevents_that() {
 }
 
 #[tokio::test]
+async fn an_unsigned_draft_is_reported_erased_only_when_it_is() {
+    let scene = Scene::on(clock::start().await).await;
+    let (server, owner) = (&scene.server, &scene.owner);
+    let portal = Portal::new(server, "acme", &["create", "read", "erase"]).await;
+    let status = async |id: Uuid| {
+        portal.send(server.get(format!("/api/v1/drafts/{id}"))).await.status(200).json()["status"]
+            .clone()
+    };
+
+    // The signature was interrupted, and the erasure waits for a repair.
+    let id = portal.prepare("a", OWNER).await;
+    let work = Work::under(
+        id,
+        server,
+        owner,
+        [&[("brief.txt", b"Write.")], &[("memo.txt", &[b'm'; 5000])]],
+    )
+    .await
+    .unwrap();
+    let first = work.statements(server, owner).into_iter().next().unwrap();
+    server.register(&first.signed(owner).encode()).await;
+    let repair = super::takedown::sets::damage(server, id).await;
+    scene.objected_to(&[id.to_string()]).await;
+    assert!(portal.reported().await.is_empty());
+    assert_eq!(status(id).await, "suspended");
+    repair();
+    clock::wait(server, clock::DAY);
+    assert_eq!(portal.reported().await, ["a draft.erased"]);
+    assert_eq!(status(id).await, "erased");
+    assert!(!is_stored(server, id, &content("a")).await);
+}
+
+#[tokio::test]
 async fn operations_finds_every_draft_but_reads_only_what_it_holds() {
     let scene = Scene::new().await;
     let server = &scene.server;

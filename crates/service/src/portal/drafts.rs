@@ -15,7 +15,7 @@ use attestry_store::{
 use attestry_vault::{FileStream, SubmissionKey};
 use uuid::{Builder, Uuid};
 
-use super::{Actor, Content, DraftFile, PortalService, Scope, events::status_of};
+use super::{Actor, Content, DraftFile, PortalService, Scope};
 use crate::{
     ServiceError,
     identity::quotas::holder_of_account,
@@ -415,15 +415,15 @@ impl PortalService {
     pub(super) async fn erase_draft(&self, actor: &Actor, id: Uuid) -> Result<(), ServiceError> {
         let (draft, _) = self.draft_for(actor, id, Scope::Erase).await?;
         if !draft.is_erased {
-            match self.status(&draft).await? {
-                DraftStatus::Waiting => {}
-                DraftStatus::Erased => return Ok(()),
-                _ => {
+            match self.kernel.ledger.submission(id).await? {
+                Some(it) if it.erased => return Ok(()),
+                Some(it) if it.attested.is_complete() => {
                     let reason = "the draft was signed, so it is a submission now; to have it \
                                   erased, the contractor withdraws it or a legal officer opens a case";
                     let reason = reason.to_owned();
                     return Err(ServiceError::Malformed { what: "the request", reason });
                 }
+                _ => {}
             }
         }
         let by = match actor {
@@ -466,10 +466,6 @@ impl PortalService {
         } else {
             Err(no_draft(draft.id))
         }
-    }
-
-    async fn status(&self, draft: &PortalDraft) -> Result<DraftStatus, ServiceError> {
-        Ok(status_of(draft, self.kernel.ledger.submission(draft.id).await?.as_ref()))
     }
 
     pub(super) async fn external_id(

@@ -65,10 +65,10 @@ impl Event {
     }
 }
 
-/// A draft counts as signed once its submission has every attestation.
-pub(super) fn status_of(draft: &PortalDraft, submission: Option<&SubmissionRecord>) -> DraftStatus {
+/// The status of a draft that is not being erased. It counts as signed once its submission has every attestation.
+fn status_of(draft: &PortalDraft, submission: Option<&SubmissionRecord>) -> DraftStatus {
     let Some(signed) = submission.filter(|it| it.attested.is_complete()) else {
-        let is_erased = draft.is_erased || submission.is_some_and(|it| it.ordered);
+        let is_erased = draft.is_erased || submission.is_some_and(|it| it.erased);
         return if is_erased { DraftStatus::Erased } else { DraftStatus::Waiting };
     };
     let was_cleared = [DraftStatus::Cleared, DraftStatus::Suspended].contains(&draft.reported);
@@ -102,6 +102,28 @@ fn steps(draft: &PortalDraft, submission: Option<&SubmissionRecord>) -> Vec<Draf
 }
 
 impl PortalService {
+    pub(super) async fn status(&self, draft: &PortalDraft) -> Result<DraftStatus, ServiceError> {
+        let submission = self.kernel.ledger.submission(draft.id).await?;
+        if self.is_erasing_unsigned(draft, submission.as_ref()).await? {
+            return Ok(DraftStatus::Suspended);
+        }
+        Ok(status_of(draft, submission.as_ref()))
+    }
+
+    /// Whether the erasure of an unsigned draft, or of the part that was signed, is ordered but not complete.
+    async fn is_erasing_unsigned(
+        &self,
+        draft: &PortalDraft,
+        submission: Option<&SubmissionRecord>,
+    ) -> Result<bool, ServiceError> {
+        match submission {
+            Some(it) if it.attested.is_complete() => Ok(false),
+            Some(it) if it.ordered && !it.erased => Ok(true),
+            _ if !draft.is_erased || draft.reported == DraftStatus::Erased => Ok(false),
+            _ => self.legal.is_pending(|order| order.target.submission == draft.vault_id).await,
+        }
+    }
+
     /// A page of an account's events after the ID `after`, oldest first.
     ///
     /// # Errors
@@ -162,7 +184,12 @@ impl PortalService {
         let (now, mut events) = (self.kernel.now(), Vec::new());
         for id in drafts {
             let Some(draft) = store.portal_draft(*id).await? else { continue };
-            let steps = steps(&draft, self.kernel.ledger.submission(*id).await?.as_ref());
+            let submission = self.kernel.ledger.submission(*id).await?;
+            if self.is_erasing_unsigned(&draft, submission.as_ref()).await? {
+                // The entry that completes the erasure causes the event.
+                continue;
+            }
+            let steps = steps(&draft, submission.as_ref());
             let mut changes = Vec::from_iter(steps.windows(2).map(|pair| (pair[0], pair[1], now)));
             if steps == [DraftStatus::Waiting] {
                 let erased = self.file_erased_at(&draft, from).await?;

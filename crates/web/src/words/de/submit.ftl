@@ -180,5 +180,5 @@ prepared-decline-hint = Der Entwurf und seine Dateien werden endgültig gelösch
 prepared-erase = Entwurf löschen
 prepared-unavailable = Dieser Entwurf kann nicht unterschrieben werden
 prepared-not-yours = Der Link ist unvollständig, oder der Entwurf wurde für eine andere Person vorbereitet. Prüfen Sie, ob Sie mit der E-Mail-Adresse angemeldet sind, die ihn erhalten hat.
-prepared-erased = Er wurde gelöscht. Wenn Sie diese Arbeit weiterhin einreichen möchten, beginnen Sie eine neue Einreichung.
+prepared-erased = Er wurde gelöscht oder wird gerade gelöscht. Wenn Sie diese Arbeit weiterhin einreichen möchten, beginnen Sie eine neue Einreichung.
 prepared-incomplete = Einige seiner Dateien sind noch nicht hochgeladen. Versuchen Sie es in einigen Minuten erneut, oder wenden Sie sich an die Person, die Ihnen den Link geschickt hat.

@@ -180,5 +180,5 @@ prepared-decline-hint = This permanently erases the draft and its files. The por
 prepared-erase = Erase draft
 prepared-unavailable = This draft cannot be signed
 prepared-not-yours = The link is incomplete, or the draft was prepared for someone else. Check that you are signed in with the e-mail address that received it.
-prepared-erased = It has been erased. If you still want to submit this work, start a new submission.
+prepared-erased = It has been erased, or is being erased. If you still want to submit this work, start a new submission.
 prepared-incomplete = Some of its files have not been uploaded yet. Try again in a few minutes, or contact the person who sent you the link.
