@@ -197,6 +197,9 @@ async fn a_waiver_is_no_review_and_a_correction_needs_no_waiver() {
     waived.attest(server, owner).await;
     office.waive(first, (&waived, owner), &BREACH[..1]).await.status(201);
     assert_eq!(server.shown(owner, waived.id).await["state"], "attested");
+    let (_, mut pack) = takedown::sets::export(&office.scene, &[waived.id], false).await;
+    let table = std::io::read_to_string(pack.by_name("submissions.csv").unwrap()).unwrap();
+    assert!(table.contains(",Not reviewed,"), "{table}");
     office.accept(&waived, owner).await;
     assert!(office.is_cleared(&waived).await);
 

@@ -58,7 +58,7 @@ pub(crate) fn row(dossier: &Dossier, people: &People) -> Row {
         title: title(dossier).unwrap_or_default().to_owned(),
         attested_by: signature.map(|it| who(people, &it.signed_by.key)).unwrap_or_default(),
         attested_at: signature.map(|it| utc(it.logged_at)).unwrap_or_default(),
-        review: reviews(dossier, people).swap_remove(0),
+        review: reviews(dossier, people, false).swap_remove(0),
         received_by,
         status: status(dossier).0,
         delivered: delivered.collect::<Vec<_>>().join("; "),
@@ -123,7 +123,7 @@ pub(super) fn overview(document: &mut Document, dossier: &Dossier, people: &Peop
         let line = format!("Consent for {purposes} withdrawn by {}", signed(people, event));
         ("Withdrawal", vec![line])
     }));
-    rows.push(("Review", reviews(dossier, people)));
+    rows.push(("Review", reviews(dossier, people, true)));
     if !people.recorded_decisions.is_empty() {
         let lines = people.recorded_decisions.iter().rev().filter_map(recorded_decision);
         rows.push(("Decisions in records/, not in the timeline", lines.collect()));
@@ -219,11 +219,12 @@ fn status(dossier: &Dossier) -> (String, Option<&CustodyEvent>) {
 }
 
 /// Reviews and waivers, newest first, or why there is none. Never empty.
-fn reviews(dossier: &Dossier, people: &People) -> Vec<String> {
+fn reviews(dossier: &Dossier, people: &People, with_waivers: bool) -> Vec<String> {
     let attested = attestations(dossier).last().map(|(event, _)| *event);
     let (mut lines, mut is_unreviewed) = (Vec::new(), false);
     for (event, payload) in readable(dossier) {
         let act = match payload {
+            Payload::Review(_) if payload.waiver().is_some() && !with_waivers => continue,
             Payload::Review(_) if payload.waiver().is_some() => "Flags waived",
             Payload::Review(it) if it.body().verdict == ReviewVerdict::Accepted => "Accepted",
             Payload::Review(_) => "Sent back",
