@@ -1,7 +1,12 @@
 //! The async runtime and the signals of a command.
 
+use std::time::Duration;
+
 use attestry_client::failure::Failure;
 use futures_util::future::LocalBoxFuture;
+
+/// Threads for blocking work take turns, so with a longer wait none would end under load. Each holds a heap of its own.
+const IDLE_THREAD_MAX: Duration = Duration::from_millis(100);
 
 /// Runs a future on a runtime of its own, with a thread for each core.
 pub fn block_on<T>(future: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
@@ -15,7 +20,10 @@ pub fn block_on<T>(future: impl Future<Output = Result<T, Failure>>) -> Result<T
 
 /// Not generic, so that the runtime's code is compiled once and not for every command.
 fn run_boxed(future: LocalBoxFuture<'_, Result<(), Failure>>) -> Result<(), Failure> {
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .thread_keep_alive(IDLE_THREAD_MAX)
+        .enable_all()
+        .build();
     runtime
         .map_err(|error| Failure::service(format!("cannot start the async runtime: {error}")))?
         .block_on(future)

@@ -59,7 +59,9 @@ pub(super) fn write(
         pack: &pack,
         about,
         archive: PackWriter::new(sink),
-        load_file: if is_production { production::header() } else { combined::load_file_header() },
+        load_file: vec![
+            if is_production { production::header() } else { combined::load_file_header() }.into(),
+        ],
         policies: BTreeSet::new(),
         records: None,
     };
@@ -78,7 +80,8 @@ struct Writer<'a, W: Write> {
     matter: Option<crate::legal::cases::response::Matter>,
     archive: PackWriter<W>,
     natives: Natives<'a>,
-    load_file: String,
+    /// In pieces, because one growing string would take up to three times its size.
+    load_file: Vec<Box<str>>,
     /// The policy files that were written, by path below their directory.
     policies: BTreeSet<Arc<str>>,
     /// The records of the current batch, and when they were looked up.
@@ -125,7 +128,10 @@ impl<W: Write> Writer<'_, W> {
         if let Some(person) = &about.person {
             archive.add(combined::PERSON, &person.to_json())?;
         }
-        archive.add(pack::LOAD_FILE, self.load_file.as_bytes())?;
+        let size = self.load_file.iter().map(|lines| lines.len() as u64).sum();
+        let mut load_file = archive.open(pack::LOAD_FILE, size)?;
+        self.load_file.drain(..).try_for_each(|lines| load_file.write_all(lines.as_bytes()))?;
+        load_file.close();
         archive.add(pack::README, readme.as_bytes())?;
         archive.add(pack::VERIFIER, verifier::page().as_bytes())?;
         index.files = archive.written();
@@ -191,7 +197,7 @@ impl<W: Write> Writer<'_, W> {
             let all = (&chosen.items[..], &self.about.other[..]);
             let lines = write_items(all, &mut self.natives, &mut self.archive)?;
             if gathering.is_production() {
-                self.load_file += &lines;
+                self.load_file.push(lines.into());
             }
         }
         Ok(())
@@ -226,10 +232,11 @@ impl<W: Write> Writer<'_, W> {
         self.require_sendable(dossier, next)?;
         let load_file = dossier.load_file(md5);
         let bytes = service.finish_pack(dossier, archive, (&load_file, listed))?;
-        self.load_file += &match self.pack.gathering.is_production() {
+        let lines = match self.pack.gathering.is_production() {
             true => self.natives.lines(dossier, &people, &natives_of(id)),
             false => dossier.evidence.combined_load_lines(&dossier.index, &dossier.custody),
         };
+        self.load_file.push(lines.as_str().into());
         self.archive.add(&member_path(id), &bytes)
     }
 
