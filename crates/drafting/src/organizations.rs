@@ -48,8 +48,13 @@ fn keys_of(words: &[String]) -> impl Iterator<Item = String> + use<> {
 impl OrganizationName {
     #[must_use]
     pub fn parse(text: &str) -> Self {
-        let text: String = text.nfc().collect();
-        let text = UNSPACED_FORMS.split(' ').fold(text, |text, form| text.replace(form, " "));
+        static FORMS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| LEGAL_FORMS.split(' ').collect());
+        let text = match text.is_ascii() {
+            true => text.to_owned(),
+            false => UNSPACED_FORMS
+                .split(' ')
+                .fold(text.nfc().collect(), |text: String, form| text.replace(form, " ")),
+        };
         let words = text
             .split(|c: char| !c.is_alphanumeric() && !is_combining_mark(c))
             .filter(|word| !word.is_empty());
@@ -61,10 +66,7 @@ impl OrganizationName {
         words.retain(|word| {
             std::mem::take(&mut is_first) || !CONJUNCTIONS.contains(&plain(word).as_str())
         });
-        let is_form = |words: &[String]| {
-            let joined = plain(&words.concat());
-            LEGAL_FORMS.split(' ').any(|form| form == joined)
-        };
+        let is_form = |words: &[String]| FORMS.contains(plain(&words.concat()).as_str());
         // The last letters of `B.A.S.E.` are no legal form.
         let is_letter = |word: &String| word.chars().count() == 1;
         let mut end = words.len();
