@@ -154,7 +154,6 @@ impl IntakeService {
             let lists;
             (lists, collected) =
                 tokio::task::spawn_blocking(read).await.map_err(|error| malformed(&error))?;
-            collected.declarations.start_names(&key);
             self.collect_lists(&lists, &mut collected).await?;
             if collected.terms.len() >= TERMS_AT_ONCE {
                 self.keep_terms(&mut collected).await?;

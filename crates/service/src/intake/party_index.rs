@@ -58,31 +58,11 @@ impl Fact<'_> {
 #[derive(Default)]
 pub(super) struct Declarations {
     names: HashMap<String, BTreeSet<Uuid>>,
-    /// The terms of the names that [`Self::start_names`] took.
-    named: Vec<tokio::task::JoinHandle<Vec<(Term, Uuid)>>>,
     /// Each NDA check by its position: its submission, and whether it has an employer or client.
     checks: HashMap<LeafIndex, (Uuid, bool)>,
 }
 
 impl Declarations {
-    /// Computes the terms of the names so far on another thread, while the index reads on.
-    pub(super) fn start_names(&mut self, key: &SubmissionKey) {
-        if self.names.is_empty() {
-            return;
-        }
-        let (names, key) = (std::mem::take(&mut self.names), key.clone());
-        self.named.push(tokio::task::spawn_blocking(move || {
-            let mut terms = Vec::new();
-            for (name, submissions) in names {
-                let own = name_terms(&key, &name);
-                terms.extend(
-                    submissions.into_iter().flat_map(|id| own.iter().map(move |term| (*term, id))),
-                );
-            }
-            terms
-        }));
-    }
-
     pub(super) fn add(&mut self, submission: Uuid, index: LeafIndex, payload: &Payload) {
         for name in declared(payload) {
             self.names.entry(name.to_owned()).or_default().insert(submission);
@@ -115,14 +95,13 @@ impl IntakeService {
             Vec::from_iter(declarations.checks.values().map(|(submission, _)| *submission));
         let mut answered =
             BTreeSet::from_iter(search.stated_among(&[Fact::Answered.term(key)], &checked).await?);
-        let [in_any, with_party] = [Fact::In(None), Fact::HasParty].map(|fact| fact.term(key));
         for entry in entries {
             if let Some(&(submission, has_party)) = declarations.checks.get(&entry.index) {
                 let owner = self.kernel.key(Thumbprint(entry.issuer)).await?;
-                let facts = [in_any, Fact::In(Some(&owner.program)).term(key)]
+                let facts = [Fact::In(None), Fact::In(Some(&owner.program))]
                     .into_iter()
-                    .chain(has_party.then_some(with_party));
-                terms.extend(facts.map(|term| (term, submission)));
+                    .chain(has_party.then_some(Fact::HasParty));
+                terms.extend(facts.map(|fact| (fact.term(key), submission)));
             }
             let record = self.kernel.record_in(entry).await;
             let submission = record
@@ -150,8 +129,11 @@ impl IntakeService {
                 terms.extend(own.into_iter().map(|term| (term, submission)));
             }
         }
-        for named in declarations.named {
-            terms.extend(named.await.map_err(|error| super::scan::malformed(&error))?);
+        for (name, submissions) in declarations.names {
+            let own = name_terms(key, &name);
+            terms.extend(
+                submissions.into_iter().flat_map(|id| own.iter().map(move |term| (*term, id))),
+            );
         }
         if !terms.is_empty() {
             search.keep(&terms).await?;
