@@ -24,6 +24,9 @@ pub struct Arguments {
     /// Name of the witness, such as lab.example/witness. Required on the first start.
     #[arg(long)]
     name: Option<String>,
+    /// Create an ML-DSA-44 (post-quantum) key. From then on, the witness cosigns with it and with its Ed25519 key.
+    #[arg(long)]
+    ml_dsa: bool,
     /// Address to listen on. Port 0 picks a free port.
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:7380")]
     listen: SocketAddr,
@@ -57,14 +60,23 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         let listener = Listener::bind(arguments.listen, tls.as_ref(), arguments.trusted_proxy);
         let listener = listener.await.map_err(Failure::usage)?;
         let (name, keys) = (arguments.name.as_deref(), policy.log_keys().cloned());
-        let witness =
+        let mut witness =
             Witness::open(&arguments.data, name, keys, &OsEntropy).map_err(Failure::usage)?;
+        if arguments.ml_dsa {
+            witness = witness.with_ml_dsa_key(&OsEntropy).map_err(Failure::usage)?;
+        }
         let (key, url) = (witness.key().to_string(), listener.base_url());
         output.good(format_args!("witnessing {} at {url}", logs.join(", ")));
         output.line("Give the log's operator this line, with the URL at which they reach you, and add it to your own");
         output.line("trust policy, with `quorum lab`:");
         output.line(format_args!("  witness lab {key} {url}"));
-        output.json(&serde_json::json!({ "url": url, "vkey": key, "logs": logs }));
+        let ml_dsa_key = witness.ml_dsa_key().map(ToString::to_string);
+        if let Some(key) = &ml_dsa_key {
+            output.line("For ML-DSA-44, give the operator this line too, and use it with `quorum lab-pq`. Both keys belong to one");
+            output.line("witness, so do not count them as two in a group:");
+            output.line(format_args!("  witness lab-pq {key} {url}"));
+        }
+        output.json(&serde_json::json!({ "url": url, "vkey": key, "ml_dsa_vkey": ml_dsa_key, "logs": logs }));
         let router = attestry_http::witness::router(Arc::new(witness));
         listener.serve(router, stop).await.map_err(Failure::service)
     })?;

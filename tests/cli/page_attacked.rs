@@ -328,7 +328,7 @@ fn witnesses_must_have_seen_what_the_trust_file_demands() {
     let trust = scene.at("trust.policy");
     let log = fs::read_to_string(&trust).unwrap();
     let log = log.lines().next().unwrap();
-    // A witness with an ML-DSA-44 key never counts, and is no obstacle.
+    // A witness with an ML-DSA-44 key that has not cosigned is no obstacle.
     let ml_dsa = [vec![0x06], vec![7; 1312]].concat();
     let id = Hash::of_parts(&[b"q.example\n", &ml_dsa]).to_string();
     let silent = format!("witness two q.example+{}+{}", &id[..8], STANDARD.encode(&ml_dsa));

@@ -218,3 +218,60 @@ fn a_lab_cosigns_the_vendors_log() {
     });
     assert!(synced["witnessed_at"].is_string(), "{synced}");
 }
+
+#[test]
+fn a_witness_adds_an_ml_dsa_key_whose_cosignatures_every_verifier_counts() {
+    let scene = Scene::new();
+    let (trust, state) = (scene.trust(), scene.path("witness"));
+    let ed25519 = start(scene.directory.path(), Path::new(&trust)).announced()["vkey"].clone();
+    let again =
+        ["--json", "witness", "--listen", "127.0.0.1:0", "--data", text(&state), "--trust", &trust];
+    let ml_dsa =
+        Service::of(&[&again[..], &["--ml-dsa"]].concat(), &state).announced()["ml_dsa_vkey"]
+            .clone();
+    let witness = Service::of(&again, &state);
+    assert_eq!(
+        (&witness.announced()["vkey"], &witness.announced()["ml_dsa_vkey"]),
+        (&ed25519, &ml_dsa)
+    );
+
+    let [log, ed25519, ml_dsa] =
+        [&scene.service.announced()["log_key"], &ed25519, &ml_dsa].map(|it| it.as_str().unwrap());
+    let (url, strict) = (witness.url(), scene.at("strict.policy"));
+    fs::write(&strict, format!("log {log}\nwitness a {ed25519} {url}\nwitness b {ml_dsa} {url}\ngroup both all a b\nquorum both\n")).unwrap();
+    let (directory, mut settings) = scene.killed();
+    settings.extend(["--witnesses", &strict, "--witnesses-every", "1"].map(String::from));
+    let scene = Scene::resumed(directory, settings);
+    let sync = ["sync", "--state", &scene.at("log.state"), "--trust", &strict];
+    wait::until("both keys have cosigned", || (scene.run("admin", &sync).code == 0).then_some(()));
+
+    // The browser's own ML-DSA is independent of the library that signed.
+    let note = wait::until("a cosigned checkpoint", || {
+        Some(scene.get("/checkpoint")).filter(|it| it.len() > 3_000 && it.lines().count() == 7)
+    });
+    let browser = crate::cli::browser::Browser::start();
+    browser.open(&format!("{}/verify.html", scene.url()));
+    let judge = |note: &str| {
+        let [note, policy] =
+            [note, &fs::read_to_string(&strict).unwrap()].map(serde_json::Value::from);
+        browser.text(&format!(
+            "return parsePolicy({policy}).then(it => judgeCheckpoint(parseCheckpoint(utf8({note}), 'it'), it, 'it'))\
+             .then(it => it.seen.map(it => it.name).join(), error => error.message)"
+        ))
+    };
+    let has_algorithm = browser.run("return crypto.subtle.generateKey('ML-DSA-44', false, ['sign']).then(() => true, () => false)");
+    if has_algorithm == true {
+        assert_eq!(judge(&note), "a,b");
+        let forged = note.replacen(&note[2_000..2_016], &"A".repeat(16), 1);
+        assert!(judge(&forged).contains("cosignature of b does not verify"));
+    } else {
+        assert!(judge(&note).contains("this browser cannot verify"));
+    }
+    println!("the browser has ML-DSA: {has_algorithm}");
+
+    let (directory, _) = scene.killed();
+    attestry(&["fsck", "--data", text(&directory.path().join("log"))]).exits(0);
+    witness.kill();
+    fs::write(state.join("ml-dsa-44.seed"), [0; 32]).unwrap();
+    assert!(attestry(&again).exits(USAGE).stdout.contains("not the key in ml-dsa-44.vkey"));
+}

@@ -34,7 +34,14 @@ async fn add_checkpoint(State(witness): State<Arc<Witness>>, body: Body) -> Resp
         Err(_) => return StatusCode::REQUEST_TIMEOUT.into_response(),
     };
     let now = u64::try_from(SystemClock.now().timestamp()).unwrap_or_default();
-    respond(move || Ok(format!("{}\n", witness.add_checkpoint(&body, now)?).into_bytes())).await
+    respond(move || {
+        Ok(witness
+            .cosign(&body, now)?
+            .iter()
+            .flat_map(|line| format!("{line}\n").into_bytes())
+            .collect())
+    })
+    .await
 }
 
 async fn checkpoint(State(witness): State<Arc<Witness>>, Path(origin): Path<String>) -> Response {

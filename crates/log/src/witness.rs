@@ -3,6 +3,8 @@
 //! Its directory holds its key, its name, and for each log the last cosigned checkpoint. A checkpoint is durable before
 //! its cosignature leaves the process, so a crash at any step either forgets a cosignature that no one has, or keeps it.
 
+mod ml_dsa_key;
+
 use std::{
     collections::HashMap,
     fs::{self, File},
@@ -27,6 +29,7 @@ use attestry_proof::{
 };
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 
+use self::ml_dsa_key::MlDsaKey;
 use crate::lock::DirectoryLock;
 
 /// Most lines of a consistency proof.
@@ -131,6 +134,8 @@ struct Watched {
 pub struct Witness {
     signer: LocalSigner,
     key: VerifierKey,
+    ml_dsa: Option<MlDsaKey>,
+    directory: PathBuf,
     /// By the SHA-256 of their origin.
     logs: HashMap<Hash, Watched>,
     _lock: DirectoryLock,
@@ -162,20 +167,53 @@ impl Witness {
                 .keys
                 .push(log);
         }
-        Ok(Self { signer, key, logs: watched, _lock: lock })
+        let ml_dsa = MlDsaKey::read(directory)?;
+        Ok(Self {
+            signer,
+            key,
+            ml_dsa,
+            directory: directory.to_owned(),
+            logs: watched,
+            _lock: lock,
+        })
     }
 
-    /// The key that verifies its cosignatures.
+    /// Creates an ML-DSA-44 key, unless the directory has one. From then on, the witness cosigns with both keys.
+    ///
+    /// # Errors
+    /// The key cannot be stored, or the witness's name is too long for it.
+    pub fn with_ml_dsa_key(mut self, entropy: &dyn Entropy) -> Result<Self, WitnessUnusable> {
+        if self.ml_dsa.is_none() {
+            self.ml_dsa = Some(MlDsaKey::create(&self.directory, self.key.name(), entropy)?);
+        }
+        Ok(self)
+    }
+
+    /// The key that verifies its ML-DSA-44 cosignatures, if it makes them.
+    #[must_use]
+    pub fn ml_dsa_key(&self) -> Option<&VerifierKey> {
+        self.ml_dsa.as_ref().map(MlDsaKey::verifier_key)
+    }
+
+    /// The key that verifies its Ed25519 cosignatures.
     #[must_use]
     pub const fn key(&self) -> &VerifierKey {
         &self.key
     }
 
-    /// Handles the body of `add-checkpoint` at this Unix time, and returns the cosignature. It blocks on the disk.
+    /// Handles the body of `add-checkpoint` at this Unix time, and returns the Ed25519 cosignature. It blocks on the disk.
     ///
     /// # Errors
     /// See [`Refusal`].
     pub fn add_checkpoint(&self, body: &[u8], now: u64) -> Result<NoteSignature, Refusal> {
+        Ok(self.cosign(body, now)?.swap_remove(0))
+    }
+
+    /// As [`Self::add_checkpoint`], but returns a cosignature for each of its keys, the Ed25519 one first.
+    ///
+    /// # Errors
+    /// See [`Refusal`].
+    pub fn cosign(&self, body: &[u8], now: u64) -> Result<Vec<NoteSignature>, Refusal> {
         let request = Request::parse(body)?;
         let (checkpoint, note) = (request.signed.checkpoint(), request.signed.note());
         let log = self
@@ -213,11 +251,13 @@ impl Witness {
         }
         let signature =
             self.signer.sign(&cosignature::to_be_signed(now, note.text())).map_err(failed)?;
-        let cosignature = cosignature::signature(&self.key, now, &signature).map_err(failed)?;
-        signatures.push(cosignature.clone());
+        let mut cosignatures =
+            vec![cosignature::signature(&self.key, now, &signature).map_err(failed)?];
+        cosignatures.extend(self.ml_dsa.as_ref().and_then(|key| key.cosign(checkpoint, now)));
+        signatures.extend_from_slice(&cosignatures);
         let cosigned = Note::new(note.text().clone(), signatures).map_err(failed)?;
         replace(&path, &cosigned.to_bytes()).map_err(failed)?;
-        Ok(cosignature)
+        Ok(cosignatures)
     }
 
     /// The last cosigned checkpoint of the log whose origin has this SHA-256.

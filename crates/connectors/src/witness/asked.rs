@@ -21,7 +21,7 @@ use super::{
 
 /// Longest time for a whole answer.
 const ANSWER_MAX: Duration = Duration::from_secs(15);
-/// Most bytes of an answer: a signature line has about 200.
+/// Most bytes of an answer: a signature line has about 200, or 3,300 with ML-DSA-44.
 const ANSWER_BYTES_MAX: usize = 16 * 1024;
 /// Media type of a size that a witness remembers.
 const SIZE: &str = "text/x.tlog.size";

@@ -87,11 +87,16 @@ impl WitnessSettings {
         let policy = TrustPolicy::parse_saved(&settings::bytes(path)?);
         let policy = policy
             .map_err(|source| WitnessSettingsError::Policy { path: path.to_owned(), source })?;
-        let found = policy.witnesses().len();
+        // An ML-DSA-44 key without a URL is listed only for verifiers.
+        let asked = policy
+            .witnesses()
+            .iter()
+            .filter(|it| it.url().is_some() || it.key().ml_dsa_44_key().is_none());
+        let found = asked.clone().count();
         if !(1..=WITNESSES_MAX).contains(&found) {
             return Err(WitnessSettingsError::Count { path: path.to_owned(), found });
         }
-        let witnesses = policy.witnesses().iter().map(|witness| {
+        let witnesses = asked.map(|witness| {
             let name = witness.name().to_string();
             match witness.url().and_then(submission) {
                 Some(url) => Ok(WitnessAddress { name, key: witness.key().clone(), url }),

@@ -7,12 +7,39 @@ const POLICY_MAX = 256 * 1024;
 const POLICY_ITEMS_MAX = 256;
 const LOG_KEY = 0x01;
 const WITNESS_KEY = 0x04;
-// Witnesses may have such a key; their cosignatures are not verified, and never count.
 const ML_DSA_KEY = 0x06;
 const ML_DSA_KEY_BYTES = 1312;
 
 function isKeyName(name) {
   return name !== "" && !/[\s+\u0000-\u001f]/u.test(name);
+}
+
+/**
+ * Imports an ML-DSA-44 public key. `imported` is null in a browser that lacks the algorithm.
+ * @param {Uint8Array} point
+ * @returns {Promise<{point: Uint8Array, imported: CryptoKey | null}>}
+ */
+async function mlDsaKeyOf(point) {
+  const load = async () => crypto.subtle.importKey("raw-public", point, "ML-DSA-44", false, ["verify"]);
+  return { point, imported: await load().catch(() => null) };
+}
+
+/**
+ * Whether a timestamp and ML-DSA-44 signature cover this checkpoint.
+ * @param {{name: string, key: {imported: CryptoKey}}} vkey
+ * @param {{origin: string, size: number, root: Uint8Array}} checkpoint
+ * @param {Uint8Array} cosignature
+ * @returns {Promise<boolean>}
+ */
+async function mlDsaVerifies(vkey, checkpoint, cosignature) {
+  const name = utf8(vkey.name);
+  const origin = utf8(checkpoint.origin);
+  if (name.length > 255 || origin.length > 255) return false;
+  const range = new Uint8Array(16);
+  view(range).setBigUint64(8, BigInt(checkpoint.size));
+  const signer = [name.length, ...name, ...cosignature.subarray(0, 8)];
+  const message = Uint8Array.of(...utf8("subtree/v1\n\0"), ...signer, origin.length, ...origin, ...range, ...checkpoint.root);
+  return crypto.subtle.verify("ML-DSA-44", vkey.key.imported, cosignature.subarray(8), message);
 }
 
 // A verifier key: `name+id+base64(type ‖ key)`.
@@ -24,7 +51,7 @@ async function parseVkey(text, what) {
   const kind = bytes[0];
   const isMlDsa = kind === ML_DSA_KEY && bytes.length === 1 + ML_DSA_KEY_BYTES;
   require(kind === LOG_KEY || kind === WITNESS_KEY || isMlDsa, `${what} has an unsupported type`);
-  const key = isMlDsa ? { point: bytes.slice(1) } : await keyOf(bytes.slice(1), what);
+  const key = isMlDsa ? await mlDsaKeyOf(bytes.slice(1)) : await keyOf(bytes.slice(1), what);
   const digest = await sha256(utf8(`${name}\n`), bytes);
   require(hex(digest.subarray(0, 4)) === id, `${what} has an ID that does not match its name and key`);
   return { text, name, id, kind, key };
@@ -70,16 +97,19 @@ async function signedBy(note, vkey, what) {
 }
 
 // When a witness says that it saw the checkpoint, in seconds; null if it says nothing.
-async function cosignedAt(note, witness, what) {
+async function cosignedAt(checkpoint, witness, what) {
+  const { note } = checkpoint;
   let earliest = null;
   const { vkey } = witness;
+  const isMlDsa = vkey.kind === ML_DSA_KEY;
   for (const line of note.signatures.filter(({ name, id }) => name === vkey.name && id === vkey.id)) {
-    require(line.bytes.length === 72, `${what}: the cosignature of ${witness.name} is malformed`);
+    require(line.bytes.length === (isMlDsa ? 2428 : 72), `${what}: the cosignature of ${witness.name} is malformed`);
     const time = Number(view(line.bytes).getBigUint64(0));
     require(Number.isSafeInteger(time), `${what}: the cosignature of ${witness.name} has an invalid timestamp`);
     const message = utf8(`cosignature/v1\ntime ${time}\n${note.text}`);
-    const isValid = await verifies(vkey.key, message, line.bytes.subarray(8));
+    const isValid = await (isMlDsa ? mlDsaVerifies(vkey, checkpoint, line.bytes) : verifies(vkey.key, message, line.bytes.subarray(8)));
     require(isValid, `${what}: the cosignature of ${witness.name} does not verify`);
+    if (isMlDsa && time === 0) continue;
     earliest = earliest === null ? time : Math.min(earliest, time);
   }
   return earliest;
@@ -121,7 +151,7 @@ class PolicyReader {
     const vkey = await this.vkey(word, WITNESS_KEY, at);
     const witness = { name, vkey };
     this.define(name, { witness }, at);
-    if (vkey.kind === WITNESS_KEY) this.policy.witnesses.push(witness);
+    if (vkey.kind === WITNESS_KEY || vkey.key.imported) this.policy.witnesses.push(witness);
   }
 
   group([name, threshold, ...listed], at) {
@@ -174,7 +204,7 @@ async function parsePolicy(text) {
   const { quorum, witnesses } = reader.policy;
   require(quorum !== undefined, "the trust file does not define a quorum");
   const canBeMet = quorum === null || isSatisfied(quorum, new Set(witnesses));
-  require(canBeMet, "the quorum needs a witness with an ML-DSA-44 key, which cannot be verified; ask it for an Ed25519 key");
+  require(canBeMet, "the quorum needs a witness with an ML-DSA-44 key, which this browser cannot verify; use the program attestry-verify");
   return following(reader.policy, successions);
 }
 
@@ -203,7 +233,7 @@ async function judgeCheckpoint(checkpoint, policy, what) {
   }
   const times = new Map();
   for (const witness of policy.witnesses) {
-    const time = await cosignedAt(note, witness, what);
+    const time = await cosignedAt(checkpoint, witness, what);
     if (time !== null) times.set(witness, time);
   }
   if (log === null) {

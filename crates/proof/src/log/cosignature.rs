@@ -1,8 +1,9 @@
-//! Cosignatures of witnesses on checkpoints: cosignature/v1, Ed25519 (C2SP tlog-cosignature).
-//!
-//! The ML-DSA-44 type is not verified here; keys of that type are refused where keys are parsed.
+//! Cosignatures of witnesses on checkpoints, with Ed25519 or ML-DSA-44 (C2SP tlog-cosignature).
+
+use ml_dsa::{MlDsa44, Signature, VerifyingKey};
 
 use crate::key::SIGNATURE_BYTES;
+use crate::log::checkpoint::Checkpoint;
 use crate::log::note::{
     KeyId, KeyKind, Note, NoteSignature, NoteText, SignatureError, VerifierKey, check_kind,
 };
@@ -11,6 +12,7 @@ use crate::log::note::{
 pub const MAX_TIMESTAMP: u64 = i64::MAX as u64;
 
 const TIMESTAMP_BYTES: usize = 8;
+const ML_DSA_44_SIGNATURE_BYTES: usize = 2420;
 
 /// Why a cosignature is not made or not believed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -30,7 +32,7 @@ pub enum CosignatureError {
     Signature(#[from] SignatureError),
 }
 
-/// The bytes a witness signs: header line, time line, checkpoint text.
+/// The bytes that a witness signs with Ed25519: header line, time line, checkpoint text.
 #[must_use]
 pub fn to_be_signed(timestamp: u64, checkpoint: &NoteText) -> Vec<u8> {
     format!("cosignature/v1\ntime {timestamp}\n{}", checkpoint.as_str()).into_bytes()
@@ -45,13 +47,59 @@ pub fn signature(
     timestamp: u64,
     signature: &[u8; SIGNATURE_BYTES],
 ) -> Result<NoteSignature, CosignatureError> {
+    line(key, timestamp, signature)
+}
+
+/// The bytes that a witness signs with ML-DSA-44. `None` if the key's name or the log's origin exceeds 255 bytes.
+#[must_use]
+pub fn ml_dsa_44_to_be_signed(
+    key: &VerifierKey,
+    timestamp: u64,
+    checkpoint: &Checkpoint,
+) -> Option<Vec<u8>> {
+    let with_length =
+        |text: &str| Some([&[u8::try_from(text.len()).ok()?], text.as_bytes()].concat());
+    // A checkpoint is the subtree that begins at the first leaf.
+    let first_leaf = 0_u64;
+    let parts: [&[u8]; 7] = [
+        b"subtree/v1\n\0",
+        &with_length(key.name())?,
+        &timestamp.to_be_bytes(),
+        &with_length(checkpoint.origin())?,
+        &first_leaf.to_be_bytes(),
+        &checkpoint.size().0.to_be_bytes(),
+        &checkpoint.root().0,
+    ];
+    Some(parts.concat())
+}
+
+/// The signature line of a witness (type 0x06) for its signature over [`ml_dsa_44_to_be_signed`].
+///
+/// # Errors
+/// [`CosignatureError::Timestamp`], or [`CosignatureError::Signature`] for a key of another type.
+pub fn ml_dsa_44_signature(
+    key: &VerifierKey,
+    timestamp: u64,
+    signature: &[u8; ML_DSA_44_SIGNATURE_BYTES],
+) -> Result<NoteSignature, CosignatureError> {
+    line(key, timestamp, signature)
+}
+
+fn line(
+    key: &VerifierKey,
+    timestamp: u64,
+    signature: &[u8],
+) -> Result<NoteSignature, CosignatureError> {
     check_kind(key, KeyKind::Cosignature)?;
     check_timestamp(key, timestamp)?;
+    if key.ml_dsa_44_key().is_some() != (signature.len() == ML_DSA_44_SIGNATURE_BYTES) {
+        return Err(SignatureError::Invalid { key: key.id() }.into());
+    }
     let bytes = [timestamp.to_be_bytes().as_slice(), signature].concat();
     Ok(NoteSignature::assemble(key, bytes))
 }
 
-/// When a witness (type 0x04) cosigned, in seconds since 1970; `None` if no line is its own. Of
+/// When a witness cosigned, in seconds since 1970; `None` if no line is its own. Of
 /// several cosignatures all must verify, and the earliest counts: it says the most.
 ///
 /// # Errors
@@ -61,6 +109,10 @@ pub fn cosigned_at(note: &Note, key: &VerifierKey) -> Result<Option<u64>, Cosign
     let mut earliest: Option<u64> = None;
     for line in note.signatures_of(key) {
         let timestamp = verify_line(note.text(), key, line.bytes())?;
+        // Zero means that the witness states neither a time nor that this was the newest checkpoint.
+        if timestamp == 0 && key.ml_dsa_44_key().is_some() {
+            continue;
+        }
         earliest = Some(earliest.map_or(timestamp, |known| known.min(timestamp)));
     }
     Ok(earliest)
@@ -69,11 +121,23 @@ pub fn cosigned_at(note: &Note, key: &VerifierKey) -> Result<Option<u64>, Cosign
 fn verify_line(text: &NoteText, key: &VerifierKey, bytes: &[u8]) -> Result<u64, CosignatureError> {
     let invalid = SignatureError::Invalid { key: key.id() };
     let (timestamp, signature) = bytes.split_first_chunk::<TIMESTAMP_BYTES>().ok_or(invalid)?;
-    let signature = signature.as_array::<SIGNATURE_BYTES>().ok_or(invalid)?;
     let timestamp = u64::from_be_bytes(*timestamp);
     check_timestamp(key, timestamp)?;
-    let message = to_be_signed(timestamp, text);
-    key.public_key().verify(&message, signature).map_err(|_| invalid)?;
+    if let Some(public) = key.ml_dsa_44_key() {
+        let checkpoint = Checkpoint::parse(text).map_err(|_| invalid)?;
+        let message = ml_dsa_44_to_be_signed(key, timestamp, &checkpoint).ok_or(invalid)?;
+        let signature = Signature::<MlDsa44>::try_from(signature).map_err(|_| invalid)?;
+        if !VerifyingKey::<MlDsa44>::decode(public.into()).verify_with_context(
+            &message,
+            &[],
+            &signature,
+        ) {
+            return Err(invalid.into());
+        }
+    } else {
+        let signature = signature.as_array::<SIGNATURE_BYTES>().ok_or(invalid)?;
+        key.public_key().verify(&to_be_signed(timestamp, text), signature).map_err(|_| invalid)?;
+    }
     Ok(timestamp)
 }
 

@@ -1,27 +1,28 @@
 //! Verifier keys: a name, a signature type and a public key in one line (C2SP signed-note).
 
 use std::fmt;
+use std::sync::Arc;
 
 use crate::hash::Hash;
 use crate::key::{PublicKey, PublicKeyError};
 use crate::log::text::{from_base64, to_base64};
 
-/// The signature type of ML-DSA-44 cosignatures (C2SP tlog-cosignature), which are not verified here.
-pub(crate) const ML_DSA_44: u8 = 0x06;
+/// The signature type of ML-DSA-44 cosignatures (C2SP tlog-cosignature).
+const ML_DSA_44: u8 = 0x06;
 /// Bytes of such a public key.
-const ML_DSA_44_KEY_BYTES: usize = 1312;
+pub(crate) const ML_DSA_44_KEY_BYTES: usize = 1312;
 
-/// What signatures a key makes. Two of the assigned types; every other is refused when parsed.
+/// What signatures a key makes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum KeyKind {
     /// `0x01`: Ed25519 over the note text, as logs sign.
     Ed25519,
-    /// `0x04`: Ed25519 cosignature with a timestamp, as witnesses sign.
+    /// Cosignatures with a timestamp, as witnesses sign: `0x04` for Ed25519, or `0x06` for ML-DSA-44.
     Cosignature,
 }
 
 impl KeyKind {
-    /// The signature type identifier byte.
+    /// The signature type identifier byte of an Ed25519 key of this kind.
     #[must_use]
     pub const fn byte(self) -> u8 {
         match self {
@@ -69,6 +70,7 @@ pub struct VerifierKey {
     kind: KeyKind,
     key: PublicKey,
     id: KeyId,
+    ml_dsa: Option<Arc<[u8; ML_DSA_44_KEY_BYTES]>>,
 }
 
 /// Why a text is not a verifier key.
@@ -108,12 +110,9 @@ pub enum VerifierKeyError {
 fn unknown_kind(found: Option<u8>) -> String {
     match found {
         None => "the key is empty".to_owned(),
-        Some(ML_DSA_44) => {
-            "ML-DSA-44 signatures (type 0x06) cannot be verified, so no log or quorum \
-            can depend on this key; ask its operator for an Ed25519 key"
-                .to_owned()
+        Some(byte) => {
+            format!("signature type {byte:#04x} is not supported; use 0x01, 0x04 or 0x06")
         }
-        Some(byte) => format!("signature type {byte:#04x} is not supported; use 0x01 or 0x04"),
     }
 }
 
@@ -125,19 +124,15 @@ fn parts(text: &str) -> Result<(&str, KeyId, Vec<u8>), VerifierKeyError> {
     Ok((name, id, from_base64(key).ok_or(VerifierKeyError::Base64)?))
 }
 
-/// The public key in an ML-DSA-44 verifier key; `None` for another type.
-pub(crate) fn ml_dsa_key(text: &str) -> Result<Option<Vec<u8>>, VerifierKeyError> {
-    let (name, found, bytes) = parts(text)?;
-    let [ML_DSA_44, key @ ..] = bytes.as_slice() else { return Ok(None) };
-    let required = id_of(name, ML_DSA_44, key);
-    if !is_key_name(name) {
-        Err(VerifierKeyError::Name)
-    } else if found != required {
-        Err(VerifierKeyError::IdMismatch { found, required })
-    } else if key.len() != ML_DSA_44_KEY_BYTES {
-        Err(VerifierKeyError::Form)
-    } else {
-        Ok(Some(key.to_vec()))
+/// Hashes an ML-DSA key to a point of the Ed25519 curve, whose private key therefore no one knows.
+/// [`VerifierKey::public_key`] must return a point for every key.
+fn placeholder_for(key: &[u8]) -> PublicKey {
+    let mut hash = Hash::of_parts(&[b"attestry/ml-dsa-placeholder/v1", key]);
+    loop {
+        if let Ok(point) = PublicKey::from_bytes(hash.as_bytes()) {
+            return point;
+        }
+        hash = Hash::of(hash.as_bytes());
     }
 }
 
@@ -150,7 +145,19 @@ impl VerifierKey {
         if !is_key_name(name) {
             return Err(VerifierKeyError::Name);
         }
-        Ok(Self { name: name.to_owned(), kind, key, id: key_id(name, kind, &key) })
+        Ok(Self { name: name.to_owned(), kind, key, id: key_id(name, kind, &key), ml_dsa: None })
+    }
+
+    /// Names a witness's ML-DSA-44 public key.
+    ///
+    /// # Errors
+    /// [`VerifierKeyError::Form`] for a key of another length, or [`VerifierKeyError::Name`], also for a name of more
+    /// than 255 bytes.
+    pub fn ml_dsa_44(name: &str, key: &[u8]) -> Result<Self, VerifierKeyError> {
+        let key: [u8; ML_DSA_44_KEY_BYTES] = key.try_into().map_err(|_| VerifierKeyError::Form)?;
+        u8::try_from(name.len()).map_err(|_| VerifierKeyError::Name)?;
+        let named = Self::new(name, KeyKind::Cosignature, placeholder_for(&key))?;
+        Ok(Self { id: id_of(name, ML_DSA_44, &key), ml_dsa: Some(Arc::new(key)), ..named })
     }
 
     /// Reads `<name>+<key id>+<base64 of type and key>`.
@@ -161,8 +168,11 @@ impl VerifierKey {
         let (name, found, bytes) = parts(text)?;
         let unknown = VerifierKeyError::UnknownKind { found: bytes.first().copied() };
         let (byte, key) = bytes.split_first().ok_or(unknown)?;
-        let kind = KeyKind::from_byte(*byte).ok_or(unknown)?;
-        let parsed = Self::new(name, kind, PublicKey::from_bytes(key)?)?;
+        let parsed = if *byte == ML_DSA_44 {
+            Self::ml_dsa_44(name, key)?
+        } else {
+            Self::new(name, KeyKind::from_byte(*byte).ok_or(unknown)?, PublicKey::from_bytes(key)?)?
+        };
         if parsed.id != found {
             return Err(VerifierKeyError::IdMismatch { found, required: parsed.id });
         }
@@ -187,7 +197,13 @@ impl VerifierKey {
         self.id
     }
 
-    /// The public key.
+    /// The public key, if it is an ML-DSA-44 key.
+    #[must_use]
+    pub fn ml_dsa_44_key(&self) -> Option<&[u8; ML_DSA_44_KEY_BYTES]> {
+        self.ml_dsa.as_deref()
+    }
+
+    /// The Ed25519 public key. For an ML-DSA-44 key, it is a placeholder that identifies the key and verifies nothing.
     #[must_use]
     pub const fn public_key(&self) -> &PublicKey {
         &self.key
@@ -197,8 +213,10 @@ impl VerifierKey {
 /// The text [`VerifierKey::parse`] reads.
 impl fmt::Display for VerifierKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut bytes = vec![self.kind.byte()];
-        bytes.extend_from_slice(self.key.as_bytes());
+        let bytes = match self.ml_dsa_44_key() {
+            Some(key) => [&[ML_DSA_44], key.as_slice()].concat(),
+            None => [&[self.kind.byte()], self.key.as_bytes().as_slice()].concat(),
+        };
         write!(f, "{}+{}+{}", self.name, self.id, to_base64(&bytes))
     }
 }

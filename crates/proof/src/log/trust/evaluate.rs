@@ -142,7 +142,7 @@ impl TrustPolicy {
         }
     }
 
-    pub(super) fn check_quorum(&self, timestamps: &[Option<u64>]) -> Result<QuorumMet, TrustError> {
+    fn check_quorum(&self, timestamps: &[Option<u64>]) -> Result<QuorumMet, TrustError> {
         let Some(member) = self.quorum else {
             return Ok(QuorumMet::NotAsked);
         };
@@ -150,7 +150,6 @@ impl TrustPolicy {
         let mut groups: Vec<usize> = Vec::with_capacity(self.groups.len());
         let satisfied = |member: &Member, groups: &[usize]| match *member {
             Member::Witness(place) => timestamps[place].is_some(),
-            Member::Silent(_) => false,
             Member::Group(place) => groups[place] >= self.groups[place].threshold,
         };
         for group in &self.groups {
@@ -158,7 +157,6 @@ impl TrustPolicy {
         }
         let (found, required) = match member {
             Member::Witness(place) => (usize::from(timestamps[place].is_some()), 1),
-            Member::Silent(_) => (0, 1),
             Member::Group(place) => (groups[place], self.groups[place].threshold),
         };
         if found < required {
@@ -176,8 +174,6 @@ impl TrustPolicy {
             match member {
                 Member::Witness(place) if timestamps[place].is_some() => {}
                 Member::Witness(place) => missing.push(self.witnesses[place].name.clone()),
-                // Its cosignature would not help.
-                Member::Silent(_) => {}
                 Member::Group(place) => pending.extend(self.groups[place].members.iter().rev()),
             }
         }
@@ -254,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn a_witness_with_an_ml_dsa_key_counts_as_silent() {
+    fn a_policy_names_ml_dsa_witnesses_beside_others() {
         use crate::log::note::VerifierKeyError as E;
         use crate::log::text::to_base64;
         use crate::log::trust::{LineError, PolicyError};
@@ -275,16 +271,11 @@ mod tests {
             policy.evaluate(&Note::new(text(ORIGIN), lines).unwrap().to_bytes())
         };
         assert!(judged(vec![log_line(ORIGIN, ORIGIN, 1), cosign(11)]).unwrap().witnessed());
-        let missing = vec![PolicyName(b"X".to_vec())];
+        let missing = vec![PolicyName(b"Q".to_vec()), PolicyName(b"X".to_vec())];
         let unmet = TrustError::QuorumNotMet { found: 0, required: 1, missing };
         assert_eq!(judged(vec![log_line(ORIGIN, ORIGIN, 1)]), Err(unmet));
 
         let at = |line: usize, error: LineError| Err(PolicyError::Line { line, error });
-        for needed in ["quorum Q", "group g all Q X\nquorum g"] {
-            let refused = parse(&key, needed);
-            assert_eq!(refused, at(2, LineError::Key(E::UnknownKind { found: Some(6) })));
-            assert!(refused.unwrap_err().to_string().contains("ML-DSA-44"));
-        }
         let twice = format!("witness R {}\n{either}", ml_dsa("r.example", 1312));
         assert_eq!(parse(&key, &twice), at(4, LineError::DuplicateKey));
         assert_eq!(parse(&ml_dsa("q.example", 1311), either), at(2, LineError::Key(E::Form)));
@@ -293,6 +284,39 @@ mod tests {
             renamed,
             Err(PolicyError::Line { line: 2, error: LineError::Key(E::IdMismatch { .. }) })
         ));
+    }
+
+    #[test]
+    fn an_ml_dsa_cosignature_covers_name_time_origin_size_and_root() {
+        use crate::log::cosignature::{ml_dsa_44_signature, ml_dsa_44_to_be_signed};
+        let signer = ml_dsa::ExpandedSigningKey::<ml_dsa::MlDsa44>::from_seed(&[5; 32].into());
+        let key = VerifierKey::ml_dsa_44("q", &signer.verifying_key().encode()).unwrap();
+        let small = Checkpoint::new("log", TreeSize(0x0102), Hash([9; 32])).unwrap();
+        let spelled_out =
+            b"subtree/v1\n\0\x01q\0\0\0\0\0\0\0\x07\x03log\0\0\0\0\0\0\0\0\0\0\0\0\0\0\x01\x02";
+        assert_eq!(
+            ml_dsa_44_to_be_signed(&key, 7, &small).unwrap(),
+            [&spelled_out[..], &[9; 32]].concat()
+        );
+
+        let policy = format!("log {}\nwitness Q {key}\nquorum Q\n", log_key(ORIGIN, 1));
+        let policy = TrustPolicy::parse(policy.as_bytes()).unwrap();
+        let checkpoint = Checkpoint::parse(&text(ORIGIN)).unwrap();
+        let judged = |signed: &Checkpoint, signed_at: u64, stated_at: u64| {
+            let message = ml_dsa_44_to_be_signed(&key, signed_at, signed).unwrap();
+            let signature = signer.sign_deterministic(&message, &[]).unwrap().encode();
+            let line = ml_dsa_44_signature(&key, stated_at, &signature.0).unwrap();
+            policy.evaluate(
+                &Note::new(text(ORIGIN), vec![log_line(ORIGIN, ORIGIN, 1), line])
+                    .unwrap()
+                    .to_bytes(),
+            )
+        };
+        assert_eq!(judged(&checkpoint, 7, 7).unwrap().cosigners()[0].timestamp, 7);
+        assert!(matches!(judged(&checkpoint, 7, 8), Err(TrustError::Cosignature(_))));
+        assert!(matches!(judged(&small, 7, 7), Err(TrustError::Cosignature(_))));
+        assert!(matches!(judged(&checkpoint, 0, 0), Err(TrustError::QuorumNotMet { .. })));
+        assert!(crate::log::cosignature::signature(&key, 7, &[0; 64]).is_err());
     }
 
     #[test]

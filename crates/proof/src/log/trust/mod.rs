@@ -3,8 +3,7 @@
 //!
 //! A policy judges checkpoints, nothing else. Names of witnesses and groups are octets that mean
 //! something in the policy only. Logs sign with Ed25519 notes (type 0x01), witnesses with Ed25519
-//! cosignatures (type 0x04). A witness with an ML-DSA-44 key (type 0x06) counts as one that never
-//! cosigns, and a quorum that needs it is refused when the policy is read, as are all other types.
+//! cosignatures (type 0x04) or ML-DSA-44 cosignatures (type 0x06). Other types are refused when the policy is read.
 
 mod error;
 mod evaluate;
@@ -102,20 +101,10 @@ impl Witness {
     }
 }
 
-/// A witness whose cosignatures cannot be verified.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct SilentWitness {
-    name: PolicyName,
-    /// Its verifier key, as it was written.
-    key: Vec<u8>,
-    url: Option<Vec<u8>>,
-}
-
 /// What a group or the quorum refers to: a place in one of the policy's lists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Member {
     Witness(usize),
-    Silent(usize),
     Group(usize),
 }
 
@@ -132,7 +121,6 @@ struct Group {
 pub struct TrustPolicy {
     logs: Vec<TrustedLog>,
     witnesses: Vec<Witness>,
-    silent: Vec<SilentWitness>,
     groups: Vec<Group>,
     quorum: Option<Member>,
     lineage: Lineage,
@@ -163,7 +151,7 @@ impl TrustPolicy {
         Self { logs: self.logs, lineage: self.lineage, ..other }
     }
 
-    /// The witnesses whose cosignatures it can verify, whether the quorum needs them or not.
+    /// Its witnesses, whether the quorum needs them or not.
     #[must_use]
     pub fn witnesses(&self) -> &[Witness] {
         &self.witnesses
@@ -192,10 +180,6 @@ impl TrustPolicy {
         for witness in &self.witnesses {
             let (name, key) = (witness.name.as_bytes(), witness.key.to_string());
             let words = [b"witness", name, key.as_bytes()].into_iter();
-            line(&words.chain(witness.url.as_deref()).collect::<Vec<_>>());
-        }
-        for witness in &self.silent {
-            let words = [b"witness", witness.name.as_bytes(), witness.key.as_slice()].into_iter();
             line(&words.chain(witness.url.as_deref()).collect::<Vec<_>>());
         }
         for group in &self.groups {
@@ -256,7 +240,6 @@ impl TrustPolicy {
     fn name_of(&self, member: Member) -> &PolicyName {
         match member {
             Member::Witness(place) => &self.witnesses[place].name,
-            Member::Silent(place) => &self.silent[place].name,
             Member::Group(place) => &self.groups[place].name,
         }
     }

@@ -4,11 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     Group, LineError, MAX_POLICY_BYTES, MAX_POLICY_ITEMS, Member, PolicyError, PolicyName,
-    SUCCESSION_COMMENT, SilentWitness, TrustPolicy, TrustedLog, Witness,
+    SUCCESSION_COMMENT, TrustPolicy, TrustedLog, Witness,
 };
-use crate::log::note::{KeyKind, VerifierKey, VerifierKeyError};
+use crate::log::note::{KeyKind, VerifierKey};
 use crate::log::text::decimal;
-use crate::log::vkey::{ML_DSA_44, ml_dsa_key};
 use crate::payload::succession::{Lineage, Succession};
 
 /// The predefined name: a quorum that asks for nobody.
@@ -38,9 +37,6 @@ impl TrustPolicy {
             let words = line.split(|octet| matches!(octet, b' ' | b'\t'));
             let words: Vec<&[u8]> = words.filter(|word| !word.is_empty()).collect();
             reader.line(&words).map_err(|error| PolicyError::Line { line: place + 1, error })?;
-            if !reader.silent.is_empty() {
-                reader.first_silent_line.get_or_insert(place + 1);
-            }
         }
         reader.finish()
     }
@@ -50,9 +46,6 @@ impl TrustPolicy {
 struct Reader {
     logs: Vec<TrustedLog>,
     witnesses: Vec<Witness>,
-    silent: Vec<SilentWitness>,
-    silent_keys: BTreeSet<Vec<u8>>,
-    first_silent_line: Option<usize>,
     groups: Vec<Group>,
     names: BTreeMap<PolicyName, Member>,
     /// Whoever is a member of some group.
@@ -100,15 +93,6 @@ impl Reader {
             [name, key, url] => (name, key, Some(url.to_vec())),
             _ => return Err(LineError::Words { found: words.len(), min: 2, max: 3 }),
         };
-        if let Some(public) = ml_dsa_key(key_text(key)?).map_err(LineError::Key)? {
-            if !self.silent_keys.insert(public) {
-                return Err(LineError::DuplicateKey);
-            }
-            check_room(&self.silent)?;
-            let name = self.define(name, Member::Silent(self.silent.len()))?;
-            self.silent.push(SilentWitness { name, key: key.to_vec(), url });
-            return Ok(());
-        }
         let key = verifier_key(key, KeyKind::Cosignature)?;
         if self.witnesses.iter().any(|witness| witness.key.public_key() == key.public_key()) {
             return Err(LineError::DuplicateKey);
@@ -180,19 +164,9 @@ impl Reader {
 
     fn finish(self) -> Result<TrustPolicy, PolicyError> {
         let quorum = self.quorum.ok_or(PolicyError::NoQuorum)?;
-        let Self { logs, witnesses, silent, groups, first_silent_line, successions, .. } = self;
-        let all_cosign = vec![Some(0); witnesses.len()];
-        let lineage = Lineage::default();
-        let policy = TrustPolicy { logs, witnesses, silent, groups, quorum, lineage };
-        let policy = policy.following(&successions);
-        match first_silent_line {
-            // No checkpoint could ever meet the quorum.
-            Some(line) if policy.check_quorum(&all_cosign).is_err() => {
-                let error = VerifierKeyError::UnknownKind { found: Some(ML_DSA_44) };
-                Err(PolicyError::Line { line, error: LineError::Key(error) })
-            }
-            _ => Ok(policy),
-        }
+        let Self { logs, witnesses, groups, successions, .. } = self;
+        let policy = TrustPolicy { logs, witnesses, groups, quorum, lineage: Lineage::default() };
+        Ok(policy.following(&successions))
     }
 }
 
