@@ -31,7 +31,7 @@ pub(super) enum Fault {
 
 impl Fault {
     pub fn conflicts() -> Self {
-        let reason = "the store keeps refusing a conditional write".to_owned();
+        let reason = "the store keeps refusing or throttling a conditional write".to_owned();
         Self::Io(RemoteError::Unreachable(reason).into())
     }
 }

@@ -1,5 +1,6 @@
 //! A prefix in an S3 bucket, used as the vault or as the guard of one log.
 
+mod pacer;
 mod presence;
 mod requests;
 mod settings;
@@ -26,11 +27,17 @@ const OWNER: &str = "owner";
 pub(crate) const PROBE: &str = "probe";
 
 /// A part of 5 MiB must get through on a slow link.
-const FOR_FILES: Patience =
-    Patience { answer_max: Duration::from_secs(20), retry_max: Duration::from_secs(5) };
+const FOR_FILES: Patience = Patience {
+    answer_max: Duration::from_secs(20),
+    retry_max: Duration::from_secs(5),
+    rereads_when_throttled: false,
+};
 /// Every append waits for the guard.
-const FOR_GUARD: Patience =
-    Patience { answer_max: Duration::from_secs(4), retry_max: Duration::from_secs(2) };
+const FOR_GUARD: Patience = Patience {
+    answer_max: Duration::from_secs(4),
+    retry_max: Duration::from_secs(2),
+    rereads_when_throttled: true,
+};
 
 /// Who uses a prefix.
 #[derive(Debug, PartialEq, Eq)]

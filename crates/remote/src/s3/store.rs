@@ -29,6 +29,9 @@ pub(super) struct Patience {
     pub answer_max: Duration,
     /// No attempt starts later than this after the first.
     pub retry_max: Duration,
+    /// Whether a throttled conditional write is reported as a conflict. Another node has probably just written the object,
+    /// so reading it again may show that nothing is left to write.
+    pub rereads_when_throttled: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -41,9 +44,10 @@ impl S3Store {
     pub fn new(
         location: &Location,
         settings: &S3Settings,
-        Patience { answer_max, retry_max }: Patience,
+        Patience { answer_max, retry_max, rereads_when_throttled }: Patience,
     ) -> Result<Self, RemoteError> {
-        let transport = Transport(settings.endpoint.client(answer_max)?);
+        let transport =
+            Transport::new(settings.endpoint.client(answer_max)?, rereads_when_throttled);
         let endpoint = settings.endpoint.url.as_str().trim_end_matches('/').to_owned();
         let backoff =
             BackoffConfig { init_backoff: PAUSE_FIRST, max_backoff: PAUSE_MAX, base: 3.0 };

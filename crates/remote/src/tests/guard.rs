@@ -169,3 +169,35 @@ async fn a_store_that_ignores_a_condition_is_refused() {
         assert!(matches!(&error, RemoteError::Unsuitable(said) if said.contains(says)), "{error}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn writes_are_paced_in_a_store_that_allows_one_per_second() {
+    let mock = Mock::start().await;
+    mock.state().limits_writes = true;
+    let [one, other] = two_nodes(&mock);
+    assert!(one.advance(None, head(1)).unwrap());
+    for size in 1..4 {
+        assert!(one.advance(Some(head(size)), head(size + 1)).unwrap());
+    }
+    assert!(mock.state().too_soon <= 1);
+    assert!(!other.advance(None, head(2)).unwrap());
+    assert!(other.advance(Some(head(4)), head(5)).unwrap());
+    assert_eq!(one.read().unwrap(), Some(head(5)));
+
+    one.journal().append(&[record(0)]).unwrap();
+    other.journal().append(&[record(1)]).unwrap();
+    assert_eq!(one.journal().records().unwrap(), [0, 1].map(record));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn throttling_is_not_taken_for_an_enforced_condition() {
+    let check = async |ignored: &'static str| {
+        let mock = Mock::start().await;
+        mock.state().limits_writes = true;
+        mock.state().ignores = ignored;
+        mock.bucket().check_conditions().await.map_err(|error| error.to_string())
+    };
+    let (enforcing, ignoring) = tokio::join!(check(""), check("if-match"));
+    assert_eq!(enforcing, Ok(()));
+    assert!(ignoring.unwrap_err().contains("ignores If-Match"));
+}

@@ -37,6 +37,11 @@ pub struct State {
     pub delete_status: Option<u16>,
     /// Whether versions and uploads cannot be listed.
     pub is_minimal: bool,
+    /// Whether a second write to an object within a second gets 429.
+    pub limits_writes: bool,
+    /// How many writes got that answer.
+    pub too_soon: usize,
+    written_at: HashMap<String, std::time::Instant>,
     upload: Vec<u8>,
 }
 
@@ -124,6 +129,12 @@ impl State {
     }
 
     fn put(&mut self, head: &Parts, key: String, body: &[u8]) -> Response {
+        if self.limits_writes
+            && self.written_at.get(&key).is_some_and(|at| at.elapsed().as_secs() == 0)
+        {
+            self.too_soon += 1;
+            return error(429, "TooManyRequests");
+        }
         let condition = |name: &str| head.headers.get(name).filter(|_| self.ignores != name);
         let held = self.objects.get(&key).map(|(_, tag)| tag.as_str());
         if condition("if-none-match").is_some() && held.is_some()
@@ -132,6 +143,7 @@ impl State {
             return error(412, "PreconditionFailed");
         }
         let tag = format!("\"{}\"", attestry_proof::hash::Hash::of(body).to_hex());
+        self.written_at.insert(key.clone(), std::time::Instant::now());
         self.objects.insert(key, (body.to_vec(), tag.clone()));
         if self.lost_answers > 0 {
             self.lost_answers -= 1;
