@@ -1,5 +1,5 @@
-# Publishes the archive of .ci/release-archive when a tag such as v0.2.0 is pushed.
-# UNTESTED: this file passes actionlint, but has never run on GitHub.
+# Publishes the archive of .ci/release-archive, the Python wheels and the verifier when a tag such as v0.2.0 is pushed.
+# UNTESTED: this file passes actionlint, but has never run on GitHub. Nothing has been built on macOS or Windows.
 name: Release
 
 on:
@@ -9,12 +9,13 @@ on:
 permissions:
   contents: read
 
+env:
+  RUSTUP_TOOLCHAIN: 1.96.0
+
 jobs:
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
-    env:
-      RUSTUP_TOOLCHAIN: 1.96.0
     steps:
       - uses: actions/checkout@v5
         with:
@@ -34,9 +35,41 @@ jobs:
           name: archives
           path: dist
 
+  clients:
+    strategy:
+      matrix:
+        # The older Ubuntu links an older C library, so its files run on more systems.
+        os: [ubuntu-22.04, ubuntu-22.04-arm, macos-15, windows-2025]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 120
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - name: Keep line endings and symbolic links, because the crates embed linked files byte for byte
+        run: git config --global core.autocrlf false && git config --global core.symlinks true
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.12"
+      - name: Install Rust and maturin
+        run: |
+          rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+          python -m pip install "maturin>=1.16,<2"
+      - run: .ci/client-packages dist
+        env:
+          # Spares Windows an assembler.
+          AWS_LC_SYS_PREBUILT_NASM: "1"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: clients-${{ matrix.os }}
+          path: dist
+
   # A separate job, so that no dependency's build script runs with write access.
   publish:
-    needs: build
+    needs: [build, clients]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
@@ -44,12 +77,12 @@ jobs:
     steps:
       - uses: actions/download-artifact@v5
         with:
-          name: archives
+          merge-multiple: true
       - run: sha256sum --check ./*.sha256
       - name: Create the release
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          gh release create "$GITHUB_REF_NAME" ./*.tar.gz ./*.sha256 --repo "$GITHUB_REPOSITORY" --verify-tag \
+          gh release create "$GITHUB_REF_NAME" ./*.tar.gz ./*.whl ./*.sha256 --repo "$GITHUB_REPOSITORY" --verify-tag \
             --title "Attestry ${GITHUB_REF_NAME#v}" \
             --notes "Read the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/CHANGELOG.md) before upgrading."

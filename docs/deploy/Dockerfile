@@ -3,7 +3,7 @@
 FROM rust:1.95-bookworm AS build
 WORKDIR /source
 COPY . .
-RUN cargo build --locked --profile production -p attestry --bin attestry && .ci/browser-module
+RUN .ci/install --profile production --prefix /installed
 
 FROM debian:bookworm-slim
 # tesseract reads text in images, and curl runs the health check.
@@ -12,12 +12,12 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin attestry \
     && install -d -o attestry -g attestry -m 0700 /var/lib/attestry /mnt/attestry-guard
-COPY --from=build /source/target/production/attestry /usr/local/bin/attestry
-COPY --from=build /source/target/browser /usr/local/share/attestry/browser
+COPY --from=build /installed /usr/local
+# For deployments whose settings name the browser module's folder.
+RUN mkdir -p /usr/local/share/attestry && ln -s ../../lib/attestry/current/browser /usr/local/share/attestry/browser
 USER 10001:10001
 ENV ATTESTRY_DATA=/var/lib/attestry/data \
     ATTESTRY_GUARD=/mnt/attestry-guard/guard \
-    ATTESTRY_BROWSER_MODULE=/usr/local/share/attestry/browser \
     ATTESTRY_LISTEN=0.0.0.0:8080
 VOLUME ["/var/lib/attestry", "/mnt/attestry-guard"]
 EXPOSE 8080

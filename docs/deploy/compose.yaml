@@ -22,6 +22,10 @@ services:
     tmpfs: [/tmp]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
+    # Room for the service, the name model, and two document workers at their limit. Equal values turn swap off, which
+    # would put decrypted files on disk.
+    mem_limit: 6g
+    memswap_limit: 6g
     ulimits:
       core: 0
     restart: unless-stopped

@@ -14,7 +14,17 @@ const GROUPS: [(&str, &[&str]); 9] = [
     ("Auditors", &["verify", "custody", "lineage", "monitor", "witness"]),
     (
         "Operators",
-        &["serve", "backup", "restore", "migrate", "fsck", "format", "recover-admin", "bench"],
+        &[
+            "serve",
+            "doctor",
+            "backup",
+            "restore",
+            "migrate",
+            "fsck",
+            "format",
+            "recover-admin",
+            "bench",
+        ],
     ),
 ];
 

@@ -47,6 +47,7 @@ mod review;
 mod scrub;
 mod selection;
 mod serve;
+mod sign_in_rule;
 mod status;
 mod storage;
 pub mod submit;
@@ -107,6 +108,8 @@ struct Arguments {
 enum Command {
     /// Run the service.
     Serve(Box<serve::Arguments>),
+    /// Check an installation and its configuration, without changing anything.
+    Doctor(Box<serve::Arguments>),
     /// Create, inspect, rotate and revoke keys.
     #[command(subcommand)]
     Key(key::Command),
@@ -262,6 +265,7 @@ pub fn run() -> ExitCode {
     }
     let result = match command {
         Command::Serve(arguments) => serve::run(*arguments, &output),
+        Command::Doctor(arguments) => Ok(serve::doctor::run(*arguments, &output)),
         Command::Key(command) => key::run(command, &output),
         Command::Trust(arguments) => trust::run(arguments, &output),
         Command::Enroll(arguments) => enroll::run(arguments, &output),

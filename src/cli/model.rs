@@ -29,7 +29,7 @@ pub enum Command {
     Install(InstallArguments),
     /// Show which model is installed, and check that it works.
     Status,
-    /// Delete the installed model.
+    /// Delete the model that `attestry model install` installed.
     Remove,
 }
 
@@ -55,7 +55,7 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
 
 /// `attestry-names` beside this program, on the path, or with an installed model.
 fn program() -> Option<PathBuf> {
-    let beside = env::current_exe().ok().and_then(|own| Some(own.parent()?.to_owned()));
+    let beside = layout::program_folder();
     let path = env::var_os("PATH").unwrap_or_default();
     let on_path = env::split_paths(&path).filter(|folder| folder.is_absolute());
     let installed = Model::find().map(|model| model.folder().to_owned());
@@ -97,10 +97,15 @@ fn status(output: &Output) -> Result<(), Failure> {
         output.json(&json!({ "installed": false }));
         return Ok(());
     };
-    let broken = |reason: &str| {
-        let name = model.name();
-        Failure::refused(format!("{name} does not work: {reason}. Run: attestry model install"))
-    };
+    check(&model)
+        .map_err(|reason| Failure::refused(format!("{reason}. Run: attestry model install")))?;
+    show(&model, output);
+    Ok(())
+}
+
+/// Checks the model's files against their hashes, and that it finds names.
+pub(super) fn check(model: &Model) -> Result<(), String> {
+    let broken = |reason: &str| format!("{} does not work: {reason}", model.name());
     let mut process = Process::new(model.folder().join(layout::PROGRAM));
     let verified = process.arg("verify").arg(model.folder()).output();
     let verified = verified.map_err(|error| broken(&error.to_string()))?;
@@ -111,7 +116,6 @@ fn status(output: &Output) -> Result<(), Failure> {
     if model.names(SAMPLE).map_err(|error| broken(&error.0))?.is_empty() {
         return Err(broken("it finds no names"));
     }
-    show(&model, output);
     Ok(())
 }
 
@@ -122,7 +126,7 @@ fn show(model: &Model, output: &Output) {
 }
 
 fn remove(output: &Output) -> Result<(), Failure> {
-    let model = Model::find();
+    let model = layout::root().and_then(|root| Model::under(&root));
     match &model {
         Some(model) => {
             let folder = model.folder();
@@ -131,8 +135,17 @@ fn remove(output: &Output) -> Result<(), Failure> {
             })?;
             output.good(format_args!("{} is removed", model.name()));
         }
+        None if Model::find().is_some() => {}
         None => output.line("No model is installed."),
     }
-    output.json(&json!({ "installed": false, "removed": model.is_some() }));
+    let bundled = Model::find();
+    if let Some(bundled) = &bundled {
+        output.line(format_args!(
+            "The model in {} is part of this installation, and stays in use. To scan without it, set {} to an empty folder.",
+            bundled.folder().display(),
+            layout::FOLDER_VARIABLE
+        ));
+    }
+    output.json(&json!({ "installed": bundled.is_some(), "removed": model.is_some() }));
     Ok(())
 }

@@ -33,6 +33,8 @@ pub enum Command {
     Originals(OriginalsArguments),
     /// Show whether contractors must decide about every item that the anonymizer lists, or set it (administrators).
     Decisions(super::decisions::Arguments),
+    /// Show suspended keys and how recently staff must have used single sign-on, or set that (administrators).
+    SignIn(super::sign_in_rule::Arguments),
     /// Show a program's data use agreement, or set it (administrators).
     Agreement(agreement::SetArguments),
     /// List a program's submissions, for example those awaiting review.
@@ -137,6 +139,7 @@ pub struct WorkArguments {
 pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
     match command {
         Command::Open(arguments) => open(arguments, output),
+        Command::SignIn(arguments) => super::sign_in_rule::run(&arguments, output),
         Command::List(caller) => list(&caller, output),
         Command::Members(arguments) => members(&arguments, output),
         Command::Forget(arguments) => forget(&arguments, output),
@@ -182,11 +185,21 @@ fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
 }
 
 fn members(arguments: &MembersArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let members = block_on(async {
-        arguments.caller.connect().await?.members(&arguments.name, arguments.from).await
+    let (members, suspended) = block_on(async {
+        let client = arguments.caller.connect().await?;
+        let members = client.members(&arguments.name, arguments.from).await?;
+        match client.sign_in_status(&arguments.name, None).await {
+            // An older service suspends no keys.
+            Err(failure) if failure.status() == Some(reqwest::StatusCode::NOT_FOUND) => {
+                Ok((members, Vec::new()))
+            }
+            status => Ok((members, status?.suspended)),
+        }
     })?;
     for MemberInfo { key, name, email, .. } in &members {
         let ended = key.revoked_index.map(|at| format!("  revoked or rotated at entry {at}"));
+        let ended =
+            ended.or_else(|| suspended.contains(&key.thumbprint).then(|| "  suspended".to_owned()));
         output.line(format_args!(
             "{}  {:<24} {} {}{}",
             key.thumbprint,
@@ -196,7 +209,7 @@ fn members(arguments: &MembersArguments, output: &Output) -> Result<ExitCode, Fa
             ended.unwrap_or_default()
         ));
     }
-    output.json(&serde_json::json!({ "program": arguments.name, "members": members }));
+    output.json(&serde_json::json!({ "program": arguments.name, "members": members, "suspended": suspended }));
     Ok(ExitCode::SUCCESS)
 }
 

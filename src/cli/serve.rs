@@ -1,5 +1,6 @@
 //! `attestry serve`: the service, until it is told to stop.
 
+pub(super) mod doctor;
 mod second_reader;
 
 use std::{
@@ -20,16 +21,18 @@ use attestry_app::{
     start_failure,
 };
 use attestry_connectors::{
-    mail::settings::MailSettings, timestamp::settings::TimestampSettings, webhook::Reach,
+    mail::Courier, timestamp::settings::TimestampSettings, webhook::Reach,
     witness::settings::WitnessSettings,
 };
 use attestry_http::{EntriesAccess, oidc::settings::OidcSettings, server::TlsFiles};
 use attestry_proof::format::FormatVersion;
 use attestry_service::{
-    Service, intake::browser_module::BrowserModule, jobs::Tick, kernel::quotas::Quotas,
+    Service,
+    intake::browser_module::{BrowserModule, ModuleError},
+    jobs::Tick,
+    kernel::quotas::Quotas,
 };
 use attestry_terminal::stop_signal;
-use attestry_worker::Confinement;
 
 use super::{
     block_on,
@@ -150,6 +153,55 @@ pub struct Arguments {
     max_portal_drafts: u64,
 }
 
+impl Arguments {
+    fn module(&self) -> Result<Option<BrowserModule>, ModuleError> {
+        let folder = self.browser_module.clone().or_else(BrowserModule::default_folder);
+        folder.filter(|_| !self.no_browser_module).as_deref().map(BrowserModule::read).transpose()
+    }
+
+    fn identity(&self) -> Identity {
+        Identity {
+            origin: self.origin.clone(),
+            entries: self.entries,
+            policies: self.policies.clone(),
+            scan: !self.no_scan,
+            office_program: self.office_program.clone(),
+        }
+    }
+
+    /// Mail is not among these settings, because they cannot hold an OAuth login.
+    fn listen(&self) -> Result<Listen, StartError> {
+        let seconds = |count: NonZeroU32| Duration::from_secs(count.get().into());
+        let authority = self.timestamp_url.as_deref().zip(self.timestamp_trust.as_deref());
+        let authority = authority
+            .map(|(url, trust)| TimestampSettings::read(url, trust, seconds(self.timestamp_every)));
+        let witnesses = self
+            .witnesses
+            .as_deref()
+            .map(|file| WitnessSettings::read(file, seconds(self.witnesses_every)));
+        let tls = self.tls_cert.clone().zip(self.tls_key.clone());
+        Ok(Listen {
+            address: self.listen,
+            tls: tls.map(|(certificate, key)| TlsFiles { certificate, key }),
+            trusted_proxy: self.trusted_proxy,
+            public_url: self.public_url.clone(),
+            oidc: self.oidc.as_deref().map(OidcSettings::read).transpose()?,
+            mail: None,
+            webhooks: if self.webhooks_to_loopback { Reach::Loopback } else { Reach::Public },
+            timestamp: authority.transpose()?,
+            witnesses: witnesses.transpose()?,
+        })
+    }
+
+    fn workers(&self) -> attestry_worker::Settings {
+        attestry_worker::Settings {
+            program: Some(this_program()),
+            memory_bytes: u64::from(self.worker_memory_mib) << 20,
+            cpu_time: Duration::from_secs(self.worker_cpu_seconds.into()),
+        }
+    }
+}
+
 /// Runs the service until SIGINT or SIGTERM. SIGHUP makes it read the policies again.
 pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     trace();
@@ -157,9 +209,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     allow_more_files();
     let delay = Duration::from_secs(arguments.shutdown_delay);
     // An unusable module stops the start: without it, the page would ask for originals.
-    let folder = arguments.browser_module.clone().or_else(BrowserModule::default_folder);
-    let folder = folder.filter(|_| !arguments.no_browser_module);
-    let module = folder.as_deref().map(BrowserModule::read).transpose().map_err(Failure::usage)?;
+    let module = arguments.module().map_err(Failure::usage)?;
     let second_reader = arguments.second_reader.setup()?;
     block_on(async {
         let (storage, backends) = arguments.storage.connect_to_serve().await?;
@@ -199,39 +249,13 @@ async fn open(
     storage: &Storage,
     backends: Backends,
 ) -> Result<Listening, StartError> {
-    let identity = Identity {
-        origin: arguments.origin,
-        entries: arguments.entries,
-        policies: arguments.policies,
-        scan: !arguments.no_scan,
-        office_program: arguments.office_program,
-    };
-    let tls = arguments.tls_cert.zip(arguments.tls_key);
-    let every = Duration::from_secs(arguments.timestamp_every.get().into());
-    let authority = arguments.timestamp_url.as_deref().zip(arguments.timestamp_trust.as_deref());
-    let authority = authority.map(|(url, trust)| TimestampSettings::read(url, trust, every));
-    let every = Duration::from_secs(arguments.witnesses_every.get().into());
-    let witnesses = arguments.witnesses.as_deref().map(|file| WitnessSettings::read(file, every));
-    let listen = Listen {
-        address: arguments.listen,
-        tls: tls.map(|(certificate, key)| TlsFiles { certificate, key }),
-        trusted_proxy: arguments.trusted_proxy,
-        public_url: arguments.public_url,
-        oidc: arguments.oidc.as_deref().map(OidcSettings::read).transpose()?,
-        mail: arguments.mail.as_deref().map(MailSettings::read).transpose()?,
-        webhooks: if arguments.webhooks_to_loopback { Reach::Loopback } else { Reach::Public },
-        timestamp: authority.transpose()?,
-        witnesses: witnesses.transpose()?,
-    };
+    let listen = arguments.listen()?;
     let tick = Tick::every(Duration::from_millis(arguments.job_interval));
-    let backends =
-        backends.with_new_log_format(arguments.format_version).with_mail_file(arguments.mail);
-    let backends = backends.with_workers(attestry_worker::Settings {
-        program: Some(this_program()),
-        memory_bytes: u64::from(arguments.worker_memory_mib) << 20,
-        cpu_time: Duration::from_secs(arguments.worker_cpu_seconds.into()),
-    });
-    let listening = app::start_on(storage, backends, identity, &listen, tick).await?;
+    let backends = backends
+        .with_new_log_format(arguments.format_version)
+        .with_courier(arguments.mail.as_deref().map(Courier::from_file).transpose()?)
+        .with_workers(arguments.workers());
+    let listening = app::start_on(storage, backends, arguments.identity(), &listen, tick).await?;
     let format = listening.service().format_version().await?;
     if arguments.format_version.is_some_and(|asked| asked != format) {
         tracing::warn!(
@@ -265,35 +289,14 @@ fn this_program() -> PathBuf {
     }
 }
 
-/// How the processes that read documents are confined. Anything short of full confinement is also logged.
-async fn confinement(service: &Service) -> String {
-    let lacking = match service.workers().confinement().await {
-        Ok(Some(Confinement { landlock: true, seccomp: true })) => {
-            if attestry_connectors::ocr::installed().is_none_or(|engine| engine.is_confined()) {
-                return "confined by Landlock and seccomp".to_owned();
-            }
-            "confined, except tesseract, which does not start under Landlock and seccomp".to_owned()
-        }
-        Ok(Some(Confinement { seccomp: true, .. })) => {
-            "confined by seccomp only; this system lacks Landlock".to_owned()
-        }
-        Ok(Some(Confinement { landlock: true, .. })) => {
-            "confined by Landlock only; this system lacks seccomp".to_owned()
-        }
-        Ok(_) => {
-            "limited in memory and time, but not confined; this system lacks Landlock and seccomp"
-                .to_owned()
-        }
-        Err(error) => format!("{error}; no document can be read"),
-    };
-    tracing::warn!("workers: {lacking}");
-    lacking
-}
-
 async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure> {
     let log = listening.service().log();
     let head = log.head();
-    let workers = confinement(listening.service()).await;
+    let confinement = listening.service().worker_confinement().await;
+    let workers = &confinement.detail;
+    if !confinement.is_ok() {
+        tracing::warn!("workers: {workers}");
+    }
     let invitation = listening.first_invitation().await.map_err(start_failure)?;
     output.line(format_args!("attestry is serving {} at {}", log.origin(), listening.base_url()));
     output.line(format_args!("  entries      {}", head.size));
@@ -308,6 +311,9 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     output.line(format_args!("  fingerprint  {}", super::trust::fingerprint(log.verifier_key())));
     output.line(format_args!("  API          {}/docs", listening.base_url()));
     output.line(format_args!("  workers      {workers}"));
+    if listening.service().browser_module().is_none() {
+        output.line("  module       none, so the browser uploads contractors' originals; run: attestry doctor");
+    }
     if !listening.service().has_name_model() {
         output.line("  name model   none, so scans may miss names; run: attestry model install");
     }

@@ -67,11 +67,13 @@ async fn every_answer_has_the_request_id() {
     }
 }
 
+const GAPS: [&str; 3] = ["browser-module", "name-model", "mail"];
+
 #[tokio::test]
 async fn health_tells_the_size_of_the_log() {
     let server = Server::start().await;
     let answer = server.get("/health").send().await.status(200).json();
-    assert_eq!(answer, json!({ "status": "ok", "entries": server.size().0 }));
+    assert_eq!(answer, json!({ "status": "ok", "entries": server.size().0, "gaps": GAPS }));
 }
 
 /// Anybody may ask, so what went wrong, and where, is for the operator's log.
@@ -82,7 +84,7 @@ async fn health_says_in_fixed_words_what_is_wrong() {
     server.change("ALTER TABLE head RENAME TO elsewhere").await;
     let answer = server.get("/health").send().await.status(503).json();
     let expected = json!({
-        "status": "stopped", "entries": server.size().0, "reason": "the database does not answer",
+        "status": "stopped", "entries": server.size().0, "reason": "the database does not answer", "gaps": GAPS,
     });
     assert_eq!(answer, expected);
 }

@@ -28,6 +28,7 @@ mod keys;
 mod limits;
 mod links;
 mod load;
+mod mail_oauth;
 mod manifests;
 pub mod matters;
 mod members;

@@ -180,8 +180,13 @@ async fn ed25519_and_rsa_passkeys_sign_in_and_no_other_key_does() {
         let passkey = Passkey::new();
         let wrapped = json!({ "ciphertext": "YQ==", "passkey_secret": passkey.secret, "passkey_public_key": jwk });
         server.post("/api/v1/wrapped-keys").json(&wrapped).by(&member).send().await.status(201);
-        for (key, status) in [("other.key", 401), ("own.key", 200)] {
-            let mut assertion = passkey.assertion(&challenge(&server).await, &origin, VERIFIED);
+        for (key, flags, status) in [
+            ("other.key", VERIFIED, 401),
+            ("own.key", VERIFIED, 200),
+            ("other.key", VERIFIED | EXTENDED, 401),
+            ("own.key", VERIFIED | EXTENDED, 200),
+        ] {
+            let mut assertion = passkey.assertion(&challenge(&server).await, &origin, flags);
             let field = |name: &str| STANDARD.decode(assertion[name].as_str().unwrap()).unwrap();
             let client = Hash::of(&field("client_data_json"));
             workshop

@@ -23,7 +23,7 @@ fn message(from: Thumbprint, to: Thumbprint) -> Vec<u8> {
 }
 
 /// What a rotation asks for, with the next key's own signature.
-fn request(from: &Member, to: &Member) -> Value {
+pub fn request(from: &Member, to: &Member) -> Value {
     let signature = to.sign(&message(from.thumbprint(), to.thumbprint()));
     json!({
         "public_key": to.public_base64(), "possession": URL_SAFE_NO_PAD.encode(signature),
@@ -31,7 +31,7 @@ fn request(from: &Member, to: &Member) -> Value {
     })
 }
 
-async fn send(server: &Server, of: &Member, by: &Member, body: &Value) -> Answer {
+pub async fn send(server: &Server, of: &Member, by: &Member, body: &Value) -> Answer {
     let path = format!("/api/v1/keys/{}/rotation", of.thumbprint());
     server.post(path).json(body).by(by).send().await
 }

@@ -1,4 +1,6 @@
-//! A browser without a window, driven through `chromedriver` (W3C WebDriver).
+//! A browser without a window, driven by W3C WebDriver. It is Chromium unless a test asks for another.
+
+mod engines;
 
 use std::{
     io::{BufRead as _, BufReader},
@@ -37,6 +39,7 @@ pub struct Browser {
     runtime: Option<Runtime>,
     client: reqwest::Client,
     session: String,
+    is_chromium: bool,
 }
 
 /// Starts `chromedriver`; answers with its port. It takes one that is free for IPv6 and ends if that is taken for
@@ -72,10 +75,6 @@ impl Browser {
     /// Starts one; both programs are needed.
     pub fn start() -> Self {
         let (driver, port) = (0..STARTS_MAX).find_map(|_| driver()).expect("no port is free");
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-        let session = format!("http://127.0.0.1:{port}/session");
-        let client = reqwest::Client::builder().no_proxy().build().unwrap();
-        let mut browser = Self { driver, runtime: Some(runtime), client, session };
         let mut options =
             json!({ "perfLoggingPrefs": { "enableNetwork": true, "enablePage": false } });
         let mut arguments = ARGUMENTS.to_vec();
@@ -88,14 +87,24 @@ impl Browser {
             arguments.push("--no-sandbox");
         }
         options["args"] = json!(arguments);
+        let capabilities = json!({
+            "browserName": "chrome",
+            "goog:chromeOptions": options,
+            "goog:loggingPrefs": { "browser": "ALL", "performance": "ALL" },
+        });
+        Self::connect(driver, &port, &capabilities)
+    }
+
+    fn connect(driver: Child, port: &str, capabilities: &Value) -> Self {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        let session = format!("http://127.0.0.1:{port}/session");
+        let client = reqwest::Client::builder().no_proxy().timeout(2 * TIMEOUT).build().unwrap();
+        let is_chromium = capabilities["browserName"] == "chrome";
+        let mut browser = Self { driver, runtime: Some(runtime), client, session, is_chromium };
         let opened = browser.call(
             Method::POST,
             "",
-            json!({ "capabilities": { "alwaysMatch": {
-                "browserName": "chrome",
-                "goog:chromeOptions": options,
-                "goog:loggingPrefs": { "browser": "ALL", "performance": "ALL" },
-            } } }),
+            json!({ "capabilities": { "alwaysMatch": capabilities } }),
         );
         let id = opened["sessionId"].as_str().unwrap_or_else(|| panic!("{opened}")).to_owned();
         browser.session = format!("{}/{id}", browser.session);
@@ -255,6 +264,9 @@ impl Drop for Browser {
         let close = self.client.post(format!("{}/goog/cdp/execute", self.session)).json(&close);
         for request in [close, self.client.delete(&self.session)] {
             let _ended = self.block_on(async { request.timeout(TIMEOUT).send().await });
+        }
+        if !self.is_chromium {
+            engines::stop_group(&self.driver);
         }
         let _gone = self.driver.kill();
         let _reaped = self.driver.wait();

@@ -2,7 +2,7 @@
 
 use crate::cli::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 49] = [
+const COMMANDS: [&str; 50] = [
     "organization",
     "reread",
     "approval",
@@ -26,6 +26,7 @@ const COMMANDS: [&str; 49] = [
     "verify",
     "check",
     "fsck",
+    "doctor",
     "bench",
     "demo",
     "program",

@@ -19,6 +19,7 @@ mod configuration;
 mod demo;
 mod deploy;
 mod docs;
+mod doctor;
 mod evaluation;
 mod export;
 mod format;

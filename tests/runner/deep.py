@@ -8,7 +8,7 @@ from pathlib import Path
 
 from . import fuzz_seeds, fuzzing, packages, released, semver, tools
 from .checks import Checks, skipping
-from .paths import CORES, NAMES_MANIFEST, PROGRAM, TARGET, VENV
+from .paths import CORES, NAMES_MANIFEST, PROGRAM, ROOT, TARGET, VENV
 from .steps import Context, Step, command
 
 CARGO_DENY_VERSION = "0.20.2"
@@ -21,6 +21,8 @@ FAULT_SCHEDULES = ["faults::schedules::"]
 NEED_SERVERS = ["cli::nginx::", "cli::nodes::", "cli::remote::", "cli::restore::", "faults::guards::"]
 NEED_CLIENTS = ["cli::clients::", "cli::evaluation::"]
 NEED_MODULE = ["cli::web::device::"]
+NEED_BROWSERS = ["cli::web::engines::"]
+NEED_ARCHIVE = ["cli::web::archive::"]
 NEED_MODEL = ["cli::model::"]
 NEED_SECOND_READER = ["cli::second_reader::"]
 
@@ -57,6 +59,7 @@ def _fuzzing(checks: Checks) -> list[Step]:
 
 def _journeys(checks: Checks) -> list[Step]:
     elsewhere = [*FAULT_SCHEDULES, *NEED_SERVERS, *NEED_CLIENTS, *NEED_MODULE, *NEED_MODEL, *NEED_SECOND_READER]
+    elsewhere += [*NEED_BROWSERS, *NEED_ARCHIVE]
     return [
         checks.tests("long browser tests", "suite", ["--ignored", "cli::web::", *skipping(elsewhere)]),
         checks.tests("other long tests", "suite", ["--ignored", *skipping([*elsewhere, "cli::web::"])]),
@@ -102,6 +105,27 @@ def _browser_module(checks: Checks) -> list[Step]:
         built,
         checks.tests("journeys on the browser module", "suite", ON_THE_MODULE, module, [built]),
         checks.tests("tests of the browser module", "suite", ["--ignored", *NEED_MODULE], after=[built]),
+    ]
+
+
+def _browsers(checks: Checks) -> list[Step]:
+    installed = tools.install("Firefox and WebKitGTK", tools.BROWSERS, [checks.programs])
+    built = command("browser module", ".ci/browser-module", after=checks.setup)
+    arguments = ["--ignored", *NEED_BROWSERS]
+    return [installed, built, checks.tests("the journey in each browser", "suite", arguments, after=[installed, built])]
+
+
+def _archive(checks: Checks) -> list[Step]:
+    linters = tools.install("actionlint and ShellCheck", tools.RELEASE_LINTERS, [checks.programs])
+    # The tests' own build: this checks what is shipped, not how fast it is.
+    options = (TARGET / "test-archive", "--profile", "dev")
+    built = command("release archive", ".ci/release-archive", *options, after=checks.setup)
+    return [
+        linters,
+        command("lints of the workflows", "actionlint", after=[linters]),
+        command("lints of the release scripts", "shellcheck", *sorted((ROOT / ".ci").iterdir()), after=[linters]),
+        built,
+        checks.tests("the journey from the archive", "suite", ["--ignored", *NEED_ARCHIVE], after=[built]),
     ]
 
 
@@ -178,6 +202,8 @@ GROUPS = {
     "servers": Group("three nodes with nginx, MinIO and Vault", _servers, tools.SERVERS),
     "clients": Group("the Python wheel, generated clients, Schemathesis and dataset loaders", _clients),
     "browser-module": Group("builds the browser module, and repeats the journeys on it", _browser_module),
+    "browsers": Group("the contractor's journey with the module in Firefox and WebKitGTK", _browsers, tools.BROWSERS),
+    "archive": Group("builds the release archive, installs it and submits work", _archive, tools.RELEASE_LINTERS),
     "name-model": Group("builds the name model's program, and downloads the models", _name_model),
     "second-reader": Group("the second reader against llama-server with a small model", _second_reader, [tools.LLAMA]),
     "dependencies": Group("cargo-deny, cargo-machete, and Clippy on the benchmarks", _dependencies),

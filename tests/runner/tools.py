@@ -75,6 +75,13 @@ BASIC = [
     Tool("pgbouncer", "pgbouncer"),
 ]
 LLAMA = Tool("llama-server", "llama.cpp", is_conda=True)
+BROWSERS = [
+    Tool("Firefox", "firefox-esr", lambda: shutil.which("firefox-esr") or shutil.which("firefox")),
+    Tool("geckodriver", "geckodriver", is_conda=True),
+    Tool("WebKitWebDriver", "webkit2gtk-driver"),
+    Tool("xvfb-run", "xvfb xauth"),
+]
+RELEASE_LINTERS = [Tool("actionlint", "actionlint", is_conda=True), Tool("shellcheck", "shellcheck")]
 SERVERS = [
     Tool("nginx", "nginx-light"),
     Tool("curl", "curl"),
@@ -85,7 +92,8 @@ SERVERS = [
 
 def extend_path() -> None:
     # Debian installs pgbouncer and nginx in /usr/sbin.
-    folders = ["/usr/sbin", *(str(TOOLS / tool.name / "bin") for tool in (*SERVERS, LLAMA) if tool.is_conda)]
+    optional = (*SERVERS, *BROWSERS, *RELEASE_LINTERS, LLAMA)
+    folders = ["/usr/sbin", *(str(TOOLS / tool.name / "bin") for tool in optional if tool.is_conda)]
     os.environ["PATH"] = os.pathsep.join([os.environ["PATH"], *folders])
 
 

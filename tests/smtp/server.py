@@ -3,11 +3,12 @@
 Usage: server.py PORT [FOLDER NAME PASSWORD]
 
 With a folder it makes a certificate there, cert.pem, and asks for STARTTLS and a login before anything
-else. Port 0 takes any free one. It prints its port, then one line of JSON for each recipient and
+else. The password is also the access token for XOAUTH2. Port 0 takes any free one. It prints its port, then one line of JSON for each recipient and
 message, and ends with its standard input, or by itself after 15 minutes.
 """
 
 import asyncio
+import base64
 import datetime
 import ipaddress
 import json
@@ -27,6 +28,15 @@ def tell(what):
 
 class Handler:
     """`later…` is refused for now, `never…` for good, `quota…` over a limit; `stall…` gets no answer."""
+
+    async def auth_XOAUTH2(self, server, args):
+        user, bearer, *_ = base64.b64decode(args[1]).split(b"\x01")
+        login = LoginPassword(user.removeprefix(b"user="), bearer.removeprefix(b"auth=Bearer "))
+        is_known = [it.decode() for it in login] == sys.argv[3:]
+        # Google describes the error in a challenge before it refuses; Microsoft refuses at once.
+        if not is_known and login.password.startswith(b"ya29."):
+            await server.challenge_auth('{"status":"401"}')
+        return AuthResult(success=is_known, handled=False, auth_data=login)
 
     async def handle_RCPT(self, server, session, envelope, address, options):
         tell({"rcpt": address})

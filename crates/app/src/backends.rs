@@ -5,6 +5,7 @@ use std::{
     sync::Arc,
 };
 
+use attestry_connectors::mail::Courier;
 use attestry_log::guard::{self, FileGuard, Guard, GuardError};
 use attestry_platform::entropy::OsEntropy;
 use attestry_proof::format::FormatVersion;
@@ -28,7 +29,7 @@ pub struct Backends {
     pub(super) kek: Option<Kek>,
     pub(super) new_log_format: Option<FormatVersion>,
     pub(super) workers: attestry_worker::Settings,
-    pub(super) mail_file: Option<PathBuf>,
+    pub(super) courier: Option<Courier>,
     instance_credentials: bool,
 }
 
@@ -109,11 +110,11 @@ impl Backends {
         Self { workers, ..self }
     }
 
-    /// Names the mail server's settings file, so that a new password is used without a restart.
+    /// Sets what sends e-mail, if the listener has no mail settings.
     #[doc(hidden)]
     #[must_use]
-    pub fn with_mail_file(self, mail_file: Option<PathBuf>) -> Self {
-        Self { mail_file, ..self }
+    pub fn with_courier(self, courier: Option<Courier>) -> Self {
+        Self { courier, ..self }
     }
 
     fn parse(&self, role: BucketRole, setting: &str, url: &str) -> Result<Bucket, RemoteError> {

@@ -107,32 +107,48 @@ pub(super) async fn claim(
     address: Option<&Address>,
     is_node: bool,
 ) -> Result<Option<Database>, DatabaseError> {
-    let (data, recorded) = (storage.data.display(), recorded(storage));
-    let refuse = |reason: String| Err(DatabaseError::Mismatch(reason));
-    let Some(address) = address else {
-        return match recorded {
-            Some(name) => {
-                refuse(format!("the ledger of {data} is in {name}; specify it with --database URL"))
-            }
-            None => Ok(None),
-        };
-    };
-    if recorded.is_none() && has_sqlite(storage) {
-        return refuse(format!(
-            "the ledger of {data} is in SQLite; omit --database, or move the ledger with `attestry migrate`"
-        ));
-    }
+    check_engine(storage, address)?;
+    let Some(address) = address else { return Ok(None) };
     let database =
         if is_node { Database::join(address).await? } else { Database::claim(address).await? };
-    match database.contents() {
-        Contents::Import => refuse(format!(
-            "the migration to {address} is unfinished; run `attestry migrate` again"
-        )),
-        Contents::Log if !storage.log_keys().is_dir() => refuse(format!(
+    check_contents(storage, address, database.contents())?;
+    Ok(Some(database))
+}
+
+/// Checks that PostgreSQL is named if the directory's ledger is there, and is not if the ledger is in SQLite.
+pub(super) fn check_engine(
+    storage: &Storage,
+    address: Option<&Address>,
+) -> Result<(), DatabaseError> {
+    let data = storage.data.display();
+    Err(DatabaseError::Mismatch(match (address, recorded(storage)) {
+        (None, Some(name)) => {
+            format!("the ledger of {data} is in {name}; specify it with --database URL")
+        }
+        (Some(_), None) if has_sqlite(storage) => {
+            format!(
+                "the ledger of {data} is in SQLite; omit --database, or move the ledger with `attestry migrate`"
+            )
+        }
+        _ => return Ok(()),
+    }))
+}
+
+pub(super) fn check_contents(
+    storage: &Storage,
+    address: &Address,
+    contents: Contents,
+) -> Result<(), DatabaseError> {
+    let data = storage.data.display();
+    Err(DatabaseError::Mismatch(match contents {
+        Contents::Import => {
+            format!("the migration to {address} is unfinished; run `attestry migrate` again")
+        }
+        Contents::Log if !storage.log_keys().is_dir() => format!(
             "{address} holds a log, but its keys are not in {data}; specify its data directory with --data DIR. For a further node, copy keys/ from a running node into that directory"
-        )),
-        _ => Ok(Some(database)),
-    }
+        ),
+        _ => return Ok(()),
+    }))
 }
 
 /// What [`migrate`] did.
@@ -184,7 +200,7 @@ pub async fn migrate(
     Ok(Migrated { imported, set_aside: set_aside(&storage.data)? })
 }
 
-fn has_sqlite(storage: &Storage) -> bool {
+pub(super) fn has_sqlite(storage: &Storage) -> bool {
     fs::metadata(storage.ledger()).is_ok_and(|file| file.len() > 0)
 }
 

@@ -13,6 +13,8 @@ mod error;
 mod first_start;
 pub mod fsck;
 #[doc(hidden)]
+pub mod inspect;
+#[doc(hidden)]
 pub mod maintenance;
 mod pairing;
 mod presence;
@@ -93,6 +95,11 @@ pub async fn start_on(
 }
 
 async fn bind(listen: &Listen) -> Result<Listener, ListenError> {
+    require_public_url(listen)?;
+    Listener::bind(listen.address, listen.tls.as_ref(), listen.trusted_proxy).await
+}
+
+fn require_public_url(listen: &Listen) -> Result<(), ListenError> {
     let address = listen.address;
     if listen.public_url.is_none() && (listen.trusted_proxy || address.ip().is_unspecified()) {
         return Err(match &listen.tls {
@@ -100,7 +107,7 @@ async fn bind(listen: &Listen) -> Result<Listener, ListenError> {
             _ => ListenError::NoPublicUrl { address },
         });
     }
-    Listener::bind(listen.address, listen.tls.as_ref(), listen.trusted_proxy).await
+    Ok(())
 }
 
 /// A running service, without a socket. Its background jobs end when it is closed or dropped.
@@ -109,7 +116,7 @@ pub struct Application {
     stores: Stores,
     identity: Identity,
     jobs: Runner,
-    mail_file: Option<std::path::PathBuf>,
+    courier: Option<Courier>,
     /// Held so that no second process uses the data directory.
     _lock: DirectoryLock,
 }
@@ -174,7 +181,7 @@ impl Application {
                     stores,
                     identity,
                     jobs: Runner::new(tick),
-                    mail_file: backends.mail_file.clone(),
+                    courier: backends.courier.take(),
                     _lock: lock,
                 }
                 .prepared([upkeep::job(&backends), presence::job(&backends)])
@@ -280,7 +287,7 @@ impl Application {
         };
         self.service.set_public_url(&base_url);
         let courier = listen.mail.clone().map(Courier::new).transpose()?;
-        let courier = courier.map(|it| it.renewing_login(self.mail_file.clone()));
+        let courier = courier.or(self.courier.take());
         self.jobs.start(&self.service, Job::mail(courier));
         let caller = Caller::new(listen.webhooks).map_err(StartError::Webhooks)?;
         self.jobs.start(&self.service, Job::webhooks(caller));
@@ -297,6 +304,10 @@ impl Application {
         }
         let oidc =
             listen.oidc.clone().map(|settings| Oidc::new(settings, &base_url)).transpose()?;
+        if let Some(settings) = &listen.oidc {
+            let groups = settings.grants.iter().map(|grant| grant.group.clone()).collect();
+            self.service.set_managed_roles(settings.granted(&groups));
+        }
         let state = AppState {
             service: Arc::clone(&self.service),
             entries: self.identity.entries,

@@ -123,14 +123,23 @@ impl Backends {
     /// See [`DatabaseError`].
     pub async fn check(&self, storage: &Storage, has_log: bool) -> Result<(), DatabaseError> {
         self.check_locations(storage, has_log)?;
+        Self::check_buckets(&self.buckets(), storage, has_log).await?;
+        self.check_kek(storage, has_log).await
+    }
+
+    pub(super) async fn check_buckets(
+        buckets: &[(&str, &Bucket)],
+        storage: &Storage,
+        has_log: bool,
+    ) -> Result<(), DatabaseError> {
         let signers = LogSigners::read(&storage.log_keys());
         let signers = match signers {
-            Err(error) if has_log && !self.buckets().is_empty() => {
+            Err(error) if has_log && !buckets.is_empty() => {
                 return Err(StartError::from(error).into());
             }
             signers => signers.ok(),
         };
-        for (role, bucket) in self.buckets() {
+        for &(role, bucket) in buckets {
             let ours = signers.as_ref().map(|signers| owner(role, signers));
             let reason = match bucket.ownership().await? {
                 Ownership::Owned(found) if Some(&found) == ours.as_ref() => continue,
@@ -150,6 +159,14 @@ impl Backends {
             };
             return Err(DatabaseError::Mismatch(reason));
         }
+        Ok(())
+    }
+
+    pub(super) async fn check_kek(
+        &self,
+        storage: &Storage,
+        has_log: bool,
+    ) -> Result<(), DatabaseError> {
         let given = Locations::of(self, storage).kek;
         let Some(kek) = self.kek.as_ref().filter(|_| given.is_some()) else { return Ok(()) };
         let is_new_here = Locations::read(storage)?.kek != given;

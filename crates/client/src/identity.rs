@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 
+use attestry_api::identity::sign_in_rule::{SignInRule, SignInStatus};
 use attestry_api::{
     identity::{
         key_changes::ReplaceRequest,
@@ -123,6 +124,23 @@ impl Client {
     ) -> Result<OriginalsSetting, Failure> {
         let path = format!("/api/v1/programs/{program}/originals");
         self.send_json(Method::PUT, &path, &OriginalsSetting { allowed }).await
+    }
+
+    /// A program's requirement of a recent sign-in, after setting it if `new` is given.
+    ///
+    /// # Errors
+    /// The service refuses or cannot be reached.
+    #[doc(hidden)]
+    pub async fn sign_in_status(
+        &self,
+        program: &str,
+        new: Option<SignInRule>,
+    ) -> Result<SignInStatus, Failure> {
+        let path = format!("/api/v1/programs/{program}/sign-in");
+        match new {
+            Some(rule) => self.send_json(Method::PUT, &path, &rule).await,
+            None => self.get_signed(&path).await,
+        }
     }
 
     /// Sets for how many days a program keeps content.

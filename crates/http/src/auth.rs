@@ -220,6 +220,7 @@ async fn authenticate(app: &AppState, parts: &Parts) -> Result<Caller, Problem> 
         && let Some(caller) = session::caller(app, parts).await?
     {
         quota::admit_member(app, parts, &caller.key).await?;
+        explain_restriction(app, parts, &caller.key)?;
         return Ok(caller);
     }
     let (key, claims) = by_token(app, parts).await?;
@@ -227,15 +228,33 @@ async fn authenticate(app: &AppState, parts: &Parts) -> Result<Caller, Problem> 
     spend(app, &claims, &key.key).await?;
     // After the token is spent, so that replaying someone's token takes nothing from their quota.
     quota::admit_member(app, parts, &key).await?;
+    explain_restriction(app, parts, &key)?;
     let user_agent = parts.headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok());
     app.service.note_client(user_agent).await?;
     Ok(Caller { key, body, session: None })
 }
 
+/// Tells a key that has no role left why. The rules would refuse too, but often with "not found" or an empty list.
+fn explain_restriction(app: &AppState, parts: &Parts, key: &KeyRecord) -> Result<(), Problem> {
+    /// What signing in, revoking one's own key and acknowledging a legal hold need.
+    const NEED_NO_ROLE: [&str; 7] =
+        ["sessions", "oidc", "keys", "wrapped-keys", "holds", "statements", "entries"];
+    let path = parts.uri.path();
+    let resource =
+        path.strip_prefix("/api/v1").unwrap_or(path).split('/').nth(1).unwrap_or_default();
+    if key.roles.as_slice().is_empty()
+        && !NEED_NO_ROLE.contains(&resource)
+        && !path.contains("/payloads")
+    {
+        app.service.require_unrestricted(key)?;
+    }
+    Ok(())
+}
+
 /// The enrolled key whose token this is, and what the token says. It is not spent yet.
 async fn by_token(app: &AppState, parts: &Parts) -> Result<(Arc<KeyRecord>, Claims), Problem> {
     let (token, kid) = token(&parts.headers)?;
-    let key = app.service.valid_key(kid).await.map_err(|error| match error {
+    let key = app.service.acting_key(kid).await.map_err(|error| match error {
         ServiceError::RevokedKey { at, .. } => {
             unauthenticated(error.to_string()).because(Cause::KeyRevoked { entry: at.0 })
         }

@@ -85,7 +85,32 @@ pub struct Listener {
     direct: bool,
 }
 
+async fn tls_for(
+    address: SocketAddr,
+    tls: Option<&TlsFiles>,
+    trusted_proxy: bool,
+) -> Result<Option<RustlsConfig>, ListenError> {
+    match tls {
+        Some(files) => load(&files.certificate, &files.key).await.map(Some),
+        None if trusted_proxy || address.ip().is_loopback() => Ok(None),
+        None => Err(ListenError::PlainBeyondLoopback { address }),
+    }
+}
+
 impl Listener {
+    /// Checks the settings of [`Self::bind`], without opening a socket.
+    ///
+    /// # Errors
+    /// See [`ListenError`].
+    #[doc(hidden)]
+    pub async fn check(
+        address: SocketAddr,
+        tls: Option<&TlsFiles>,
+        trusted_proxy: bool,
+    ) -> Result<(), ListenError> {
+        tls_for(address, tls, trusted_proxy).await.map(drop)
+    }
+
     /// Binds `address`; port 0 takes any free one.
     ///
     /// # Errors
@@ -95,13 +120,7 @@ impl Listener {
         tls: Option<&TlsFiles>,
         trusted_proxy: bool,
     ) -> Result<Self, ListenError> {
-        if tls.is_none() && !trusted_proxy && !address.ip().is_loopback() {
-            return Err(ListenError::PlainBeyondLoopback { address });
-        }
-        let tls = match tls {
-            Some(files) => Some(load(&files.certificate, &files.key).await?),
-            None => None,
-        };
+        let tls = tls_for(address, tls, trusted_proxy).await?;
         let failed = |source| ListenError::Bind { address, source };
         let socket = TcpListener::bind(address).map_err(failed)?;
         socket.set_nonblocking(true).map_err(failed)?;

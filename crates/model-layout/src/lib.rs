@@ -37,3 +37,17 @@ pub fn root() -> Option<PathBuf> {
         Some(data.join("attestry").join("models"))
     })
 }
+
+/// The folder of the running program, after following links such as the one in `PREFIX/bin`.
+#[must_use]
+pub fn program_folder() -> Option<PathBuf> {
+    let program = env::current_exe().ok()?;
+    Some(program.canonicalize().unwrap_or(program).parent()?.to_owned())
+}
+
+/// The folder for models that comes with a complete installation; `None` if the variable names another.
+#[must_use]
+pub fn bundled_root() -> Option<PathBuf> {
+    let is_overridden = env::var_os(FOLDER_VARIABLE).is_some_and(|value| !value.is_empty());
+    Some(program_folder().filter(|_| !is_overridden)?.join("models"))
+}

@@ -1,5 +1,5 @@
 //! Installs a model. Files are checked in a staging folder, which then replaces the installation,
-//! so a failed or interrupted run leaves the previous model in place.
+//! so a failed or interrupted run leaves the previous model in place. The next run resumes the download.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, IsTerminal as _, Read, Write};
@@ -41,10 +41,10 @@ pub fn install(root: &Path, model: &Model, source: &Source) -> Result<PathBuf> {
         if is_intact(&installed, file) && fs::hard_link(&installed, &staged).is_ok() {
             continue;
         }
-        if let Err(error) = fetch(source, model, file, &staged) {
-            let _absent = fs::remove_file(&staged);
-            return Err(error);
-        }
+        // Named by its hash, so that no other model's download continues it.
+        let partial = root.join(format!(".{}.part", file.sha256));
+        fetch(source, model, file, &partial)?;
+        fs::rename(&partial, &staged).map_err(unwritable)?;
     }
     fs::copy(std::env::current_exe()?, staging.join(PROGRAM)).map_err(unwritable)?;
     fs::write(staging.join(MARKER), format!("{}\n", model.name)).map_err(unwritable)?;
@@ -83,56 +83,70 @@ fn replace(folder: &Path, staging: &Path, previous: &Path) -> io::Result<()> {
 }
 
 fn is_intact(path: &Path, file: &Pinned) -> bool {
-    let hashed = File::open(path).and_then(|opened| copy(opened, &mut io::sink(), file, |_| {}));
-    hashed.is_ok_and(|(_, sha256)| sha256 == file.sha256)
+    let mut hash = Context::new(&SHA256);
+    let read = File::open(path).and_then(|opened| {
+        for_each_chunk(opened.take(file.bytes + 1), |chunk| {
+            hash.update(chunk);
+            Ok(())
+        })
+    });
+    let sha256: String = hash.finish().as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
+    read.is_ok() && sha256 == file.sha256
 }
 
+/// Completes the file at `path`. It is kept after a broken transfer, and deleted if its content is wrong.
 fn fetch(source: &Source, model: &Model, file: &Pinned, path: &Path) -> Result<()> {
-    let reader = source.open(model, file)?;
+    let present = fs::metadata(path).map(|it| it.len()).ok().filter(|bytes| *bytes < file.bytes);
+    let (offset, reader) = source.open(model, file, present.unwrap_or(0))?;
     let mut progress = Progress::new(source.verb(), file);
-    let copied = File::create(path).and_then(|mut target| {
-        let copied = copy(reader, &mut target, file, |bytes| progress.update(bytes))?;
-        target.sync_all()?;
-        Ok(copied)
-    });
+    let mut bytes = offset;
+    let copied = File::options()
+        .create(true)
+        .write(true)
+        .truncate(offset == 0)
+        .append(offset > 0)
+        .open(path)
+        .and_then(|mut target| {
+            // One byte more shows that the file is too long.
+            for_each_chunk(reader.take(file.bytes - offset + 1), |chunk| {
+                bytes += chunk.len() as u64;
+                progress.update(bytes);
+                target.write_all(chunk)
+            })?;
+            target.sync_all()
+        });
     progress.finish();
     let name = file.name;
-    match copied {
-        Err(error) => Err(format!("cannot transfer {name}: {error}; nothing was installed").into()),
-        Ok((_, sha256)) if sha256 == file.sha256 => Ok(()),
-        Ok((bytes, _)) => {
-            let problem = if bytes < file.bytes { "is incomplete or differs" } else { "differs" };
-            Err(format!(
-                "{name} {problem} from the file in {} at revision {} ({} bytes, SHA-256 {}); \
-                 nothing was installed",
-                model.name, model.revision, file.bytes, file.sha256
-            )
-            .into())
-        }
+    copied.map_err(|error| {
+        format!("cannot transfer {name}: {error}; nothing was installed. Try again to resume")
+    })?;
+    if is_intact(path, file) {
+        return Ok(());
     }
+    fs::remove_file(path)?;
+    if offset > 0 {
+        return fetch(source, model, file, path);
+    }
+    let problem = if bytes < file.bytes { "is incomplete or differs" } else { "differs" };
+    Err(format!(
+        "{name} {problem} from the file in {} at revision {} ({} bytes, SHA-256 {}); nothing was installed",
+        model.name, model.revision, file.bytes, file.sha256
+    )
+    .into())
 }
 
-/// Copies at most one byte more than the file should have. Returns the length and SHA-256.
-fn copy(
-    reader: impl Read,
-    writer: &mut impl Write,
-    file: &Pinned,
-    mut progress: impl FnMut(u64),
-) -> io::Result<(u64, String)> {
-    let mut reader = reader.take(file.bytes + 1);
-    let (mut hash, mut buffer, mut bytes) = (Context::new(&SHA256), vec![0; BUFFER_BYTES], 0);
+fn for_each_chunk(
+    mut reader: impl Read,
+    mut consume: impl FnMut(&[u8]) -> io::Result<()>,
+) -> io::Result<()> {
+    let mut buffer = vec![0; BUFFER_BYTES];
     loop {
-        let count = match reader.read(&mut buffer) {
-            Ok(0) => break,
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
-            result => result?,
-        };
-        hash.update(&buffer[..count]);
-        writer.write_all(&buffer[..count])?;
-        bytes += count as u64;
-        progress(bytes);
+        match reader.read(&mut buffer) {
+            Ok(0) => return Ok(()),
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
+            count => consume(&buffer[..count?])?,
+        }
     }
-    Ok((bytes, hash.finish().as_ref().iter().map(|byte| format!("{byte:02x}")).collect()))
 }
 
 /// Progress on standard error: one updating line on a terminal, otherwise a line per quarter.
@@ -209,6 +223,37 @@ mod tests {
         install(root.path(), &SMALL, &source(root.path(), "wrong")).unwrap();
         for name in ["a", "b", "c"] {
             assert_eq!(fs::read_to_string(folder.join(name)).unwrap(), "abc");
+        }
+    }
+
+    #[test]
+    fn a_broken_download_resumes_and_a_damaged_part_is_fetched_again() {
+        use std::io::BufRead as _;
+        const WHOLE: &str = "200 OK\r\nContent-Length: 3\r\n\r\nabc";
+        const REST: &str = "206 Partial Content\r\nContent-Length: 2\r\n\r\nbc";
+        for (first_byte, later, ranges) in [
+            ("a", vec![REST], vec![false, true]),
+            ("a", vec![WHOLE], vec![false, true]),
+            ("x", vec![REST, WHOLE], vec![false, true, false]),
+        ] {
+            let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+            let hub = Source::Hub(format!("http://{}", listener.local_addr().unwrap()));
+            let server = std::thread::spawn(move || {
+                let broken = WHOLE.replace("abc", first_byte);
+                Vec::from_iter([broken.as_str()].into_iter().chain(later).map(|response| {
+                    let (mut stream, _) = listener.accept().unwrap();
+                    let lines = io::BufReader::new(&stream).lines().map_while(io::Result::ok);
+                    let head: String = lines.take_while(|line| !line.is_empty()).collect();
+                    write!(stream, "HTTP/1.1 {response}").unwrap();
+                    head.contains("bytes=1-")
+                }))
+            });
+            let root = tempfile::tempdir().unwrap();
+            let path = root.path().join("part");
+            assert!(fetch(&hub, &SMALL, &pinned("a"), &path).is_err());
+            fetch(&hub, &SMALL, &pinned("a"), &path).unwrap();
+            assert_eq!(fs::read_to_string(path).unwrap(), "abc");
+            assert_eq!(server.join().unwrap(), ranges);
         }
     }
 

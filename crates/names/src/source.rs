@@ -38,24 +38,30 @@ impl Source {
         }
     }
 
-    pub fn open(&self, model: &Model, file: &Pinned) -> Result<Box<dyn Read>> {
+    /// Opens a file at the offset `from` if the source can, and otherwise at its start. Returns the offset that it used.
+    pub fn open(&self, model: &Model, file: &Pinned, from: u64) -> Result<(u64, Box<dyn Read>)> {
         match self {
             Self::Folder(folder) => {
                 let path = folder.join(file.name);
                 let opened = File::open(&path)
                     .map_err(|error| format!("cannot read {}: {error}", path.display()))?;
-                Ok(Box::new(opened))
+                Ok((0, Box::new(opened)))
             }
             Self::Hub(base) => {
                 let url = format!("{base}/{}/resolve/{}/{}", model.name, model.revision, file.name);
-                let response = agent().get(&url).call().map_err(|error| {
+                let mut request = agent().get(&url);
+                if from > 0 {
+                    request = request.header("Range", format!("bytes={from}-"));
+                }
+                let response = request.call().map_err(|error| {
                     format!(
                         "cannot download {} of {}: {error}. Check the connection, HTTPS_PROXY and \
                          HF_ENDPOINT, or download the files elsewhere and use --from DIR",
                         file.name, model.name
                     )
                 })?;
-                Ok(Box::new(response.into_body().into_reader()))
+                let offset = if response.status() == 206 { from } else { 0 };
+                Ok((offset, Box::new(response.into_body().into_reader())))
             }
         }
     }

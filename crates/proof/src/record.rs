@@ -13,6 +13,7 @@ use crate::{
     payload::{
         Announcement, Payload,
         fields::{Digest, KeyId, Salt, SubmissionId},
+        key_event::MemberRole,
         status::Status,
         summary::Lines,
         text::Line,
@@ -66,6 +67,32 @@ pub enum Content {
     EndClient(SealedEndClient),
     /// A legal officer changed the organizations of a program.
     Organizations(OrganizationChanges),
+    /// The service changed which keys may act.
+    Access(AccessChange),
+}
+
+/// A change of access that concerns single sign-on.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum AccessChange {
+    /// The key's holder signed in, and the identity provider did not grant these of its roles.
+    KeySuspended { key: KeyId, missing_roles: Vec<MemberRole> },
+    /// The holder of a suspended key signed in, and no role was missing.
+    KeyReinstated { key: KeyId },
+    /// An administrator set how recent the sign-in of a program's staff must be. `None` removes the requirement.
+    SignInRequired { program: String, within_hours: Option<u32>, requested_by: KeyId },
+}
+
+impl AccessChange {
+    pub fn describe(&self) -> String {
+        match self {
+            Self::KeySuspended { key, .. } => format!("the key {key} was suspended"),
+            Self::KeyReinstated { key } => format!("the key {key} was reinstated"),
+            Self::SignInRequired { program, requested_by, .. } => {
+                format!("the key {requested_by} changed the sign-in requirement of {program}")
+            }
+        }
+    }
 }
 
 /// Whether the contractor's employer or client had the work done for a client of their own.
@@ -215,6 +242,13 @@ impl TypedRecord {
         }
     }
 
+    pub const fn access_change(&self) -> Option<&AccessChange> {
+        match &self.body {
+            Content::Access(change) => Some(change),
+            _ => None,
+        }
+    }
+
     /// The exact status that it holds, if any. Like every status, it is public.
     pub fn status(&self) -> Option<Announcement<Status>> {
         match self.statement()? {
@@ -250,6 +284,7 @@ impl TypedRecord {
                 ("Record", format!("the organizations of {} were changed", changes.program)),
                 ("Requested by the key", changes.requested_by.to_string()),
             ],
+            Content::Access(change) => vec![("Record", change.describe())],
             Content::Statement { .. } => {
                 let mut lines =
                     vec![("Record", "a statement of a later format version".to_owned())];

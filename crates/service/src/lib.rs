@@ -59,6 +59,8 @@ pub mod error;
 #[doc(hidden)]
 pub mod governance;
 pub mod identity;
+#[doc(hidden)]
+pub mod installation;
 pub mod intake;
 pub mod jobs;
 pub mod kernel;
@@ -124,6 +126,7 @@ pub struct Service {
     /// Runs the jobs that need no configuration: deleting abandoned drafts, a node's heartbeat, and checking a shared guard.
     sweeper: Runner,
     is_shutting_down: AtomicBool,
+    confinement: tokio::sync::OnceCell<installation::Finding>,
 }
 
 /// The operations of a [`Service`] whose refusals have a finer cause than their [`ServiceError`].
@@ -191,6 +194,7 @@ impl Service {
             registration: Opaque::new(registration),
             portal: Opaque::new(portal),
             sweeper,
+            confinement: tokio::sync::OnceCell::new(),
             is_shutting_down: AtomicBool::new(false),
         }
     }

@@ -156,6 +156,7 @@ impl Service {
         let (released, restored) = (releases::journaled(lost), LeafIndex(succession.size));
         Box::pin(self.legal.restore_organizations(lost)).await?;
         self.restate((lost, &released, restored), &mut recovered, &mut doubtful).await?;
+        Box::pin(self.identity.restore_access_changes(lost)).await?;
         (recovered.lost_releases, recovered.lost_submissions) =
             Box::pin(self.record_lost_work(lost, &released, restored)).await?;
         Box::pin(self.ban_again(lost, restored, &mut doubtful)).await?;

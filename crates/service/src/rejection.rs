@@ -34,6 +34,11 @@ impl<E: Into<ServiceError>> From<E> for Rejection {
 fn cause_of(error: &ServiceError) -> Option<Cause> {
     use ServiceError as E;
     Some(match *error {
+        E::Forbidden(ref refusal)
+            if crate::kernel::restrictions::Restriction::behind(refusal).is_some() =>
+        {
+            return None;
+        }
         E::Forbidden(ref refusal) if !refusal.is_over_quota() => Cause::Denied {
             action: refusal.action.to_string(),
             rules: refusal.rules.clone(),

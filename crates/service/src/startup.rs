@@ -13,6 +13,7 @@ impl Service {
         Box::pin(async {
             // Read now, so that no request waits for it.
             self.kernel.format().await?;
+            self.kernel.read_restrictions().await?;
             self.kernel.mark_journal().await;
             let Some(nodes) = self.kernel.ledger.nodes() else {
                 self.repair().await?;

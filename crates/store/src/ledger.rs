@@ -450,6 +450,12 @@ pub trait Ledger: Send + Sync {
         None
     }
 
+    /// Sign-ins through the identity provider, if the ledger keeps them.
+    #[doc(hidden)]
+    fn sign_ins(&self) -> Option<&dyn crate::identity::sign_ins::SignIns> {
+        None
+    }
+
     /// Notes on files, if the ledger offers them.
     #[doc(hidden)]
     fn file_notes(&self) -> Option<&dyn crate::clearance::notes::FileNotes> {

@@ -16,6 +16,8 @@ pub mod files;
 #[doc(hidden)]
 pub mod format;
 pub mod identity;
+#[doc(hidden)]
+pub mod inspect;
 pub mod keyring;
 pub mod ledger;
 pub mod legal;

@@ -19,7 +19,7 @@ use super::{
 /// Routes of the API that a browser is sent to.
 const SIGN_IN_ROUTES: &str = "/api/v1/oidc/";
 /// Problem types that have a message `problem-TYPE`.
-pub(super) const EXPLAINED: [&str; 28] = [
+pub(super) const EXPLAINED: [&str; 30] = [
     "malformed-request",
     "payload-schema",
     "too-large",
@@ -28,6 +28,8 @@ pub(super) const EXPLAINED: [&str; 28] = [
     "not-yours",
     "unknown-key",
     "revoked-key",
+    "key-suspended",
+    "sign-in-required",
     "has-key",
     "last-admin",
     "withdrawn",
@@ -50,8 +52,10 @@ pub(super) const EXPLAINED: [&str; 28] = [
     "busy",
 ];
 /// Those that scripts meet when they sign in, upload or register a statement.
-pub(super) const FOR_SCRIPTS: [&str; 7] = [
+pub(super) const FOR_SCRIPTS: [&str; 9] = [
     "forbidden",
+    "key-suspended",
+    "sign-in-required",
     "unknown-key",
     "revoked-key",
     "withdrawn",

@@ -63,7 +63,7 @@ impl Tab {
 
 /// Something that waits for the reader on another page.
 pub(crate) struct Reminder {
-    pub link: &'static str,
+    pub link: String,
     pub text: String,
 }
 
@@ -97,6 +97,12 @@ impl Context {
         if has_promises && key.program != OPERATIONS {
             context.officers = app.service.officer_count(Some(&key.program)).await.ok();
         }
+        if let Some(restriction) = app.service.key_restriction(key) {
+            context.reminders.push(Reminder {
+                link: format!("/api/v1/oidc/login?program={}", key.program),
+                text: language.say(&format!("problem-{}", restriction.rule())),
+            });
+        }
         if LANDINGS.contains(&path) {
             let waiting = [
                 ("/holds", "remind-holds", unacknowledged_holds(app, key).await),
@@ -104,9 +110,10 @@ impl Context {
             ];
             for (link, message, count) in waiting {
                 if let Ok(count @ 1..) = count {
-                    context
-                        .reminders
-                        .push(Reminder { link, text: language.say_with(message, "count", count) });
+                    context.reminders.push(Reminder {
+                        link: link.to_owned(),
+                        text: language.say_with(message, "count", count),
+                    });
                 }
             }
         }

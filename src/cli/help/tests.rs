@@ -23,6 +23,7 @@ const SUBCOMMANDS: [(&str, &[&str]); 15] = [
             "retention",
             "originals",
             "decisions",
+            "sign-in",
             "agreement",
             "work",
             "dual-control",

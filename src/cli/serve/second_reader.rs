@@ -31,6 +31,14 @@ pub(super) struct Flags {
 
 impl Flags {
     pub(super) fn setup(&self) -> Result<Option<SecondReaderSetup>, Failure> {
+        let budget = self.second_reader_budget as usize * 1024;
+        Ok(self
+            .reader()?
+            .map(|(reader, provider)| SecondReaderSetup::new(reader, provider, budget)))
+    }
+
+    /// The reader and the name of its provider.
+    pub(super) fn reader(&self) -> Result<Option<(SecondReader, String)>, Failure> {
         let Some((url, provider)) =
             self.second_reader.as_ref().zip(self.second_reader_provider.as_ref())
         else {
@@ -38,14 +46,10 @@ impl Flags {
         };
         let provider = Line::new(provider.trim())
             .map_err(|error| Failure::usage(format!("--second-reader-provider: {error}")))?;
-        let (key, timeout) =
-            (std::env::var(KEY_VARIABLE).ok(), Duration::from_secs(self.second_reader_timeout));
+        let key = std::env::var(KEY_VARIABLE).ok();
+        let timeout = Duration::from_secs(self.second_reader_timeout);
         let reader = SecondReader::new(url, &self.second_reader_model, key.as_deref(), timeout)
             .map_err(Failure::usage)?;
-        Ok(Some(SecondReaderSetup::new(
-            reader,
-            provider.to_string(),
-            self.second_reader_budget as usize * 1024,
-        )))
+        Ok(Some((reader, provider.to_string())))
     }
 }

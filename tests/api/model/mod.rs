@@ -4,6 +4,7 @@
 
 mod checks;
 mod facts;
+mod leavers;
 mod legal;
 mod organizations;
 mod people;

@@ -5,6 +5,7 @@ mod driver;
 mod groups;
 mod hostile;
 mod issuer;
+pub mod leavers;
 mod outcomes;
 pub mod provider;
 mod real;

@@ -213,14 +213,14 @@ async fn a_group_that_is_gone_gives_nothing() {
         scene.groups("alice", groups).await;
         scene.sign_in("alice").await.refused(NOTHING);
     }
-    // What the provider vouched for ends; what the key itself began does not.
     scene.is_over(&browser).await;
-    own.get(&scene.server, "/api/v1/submissions").send().await.status(200);
+    own.get(&scene.server, "/api/v1/submissions").send().await.refused(super::leavers::SUSPENDED);
     scene.groups("alice", &["legal-team"]).await;
     let problem = scene.sign_in("alice").await.refused(NOT_GRANTED);
     assert!(problem["detail"].as_str().unwrap().contains("reviewer"), "{problem}");
     scene.groups("alice", &["legal-team", "reviewers"]).await;
     assert_eq!(scene.session("alice").await.session["method"], "oidc");
+    own.get(&scene.server, "/api/v1/submissions").send().await.status(200);
 }
 
 #[tokio::test]
@@ -378,4 +378,14 @@ async fn what_a_provider_calls_somebody_is_not_written_down() {
             assert!(!holds, "{}", entry.path().display());
         }
     }
+}
+
+#[tokio::test]
+async fn an_unused_invitation_ends_when_its_role_is_withdrawn() {
+    let scene = Scene::new().await;
+    scene.groups("alice", &["reviewers"]).await;
+    let invitation = scene.invitation("alice").await;
+    scene.groups("alice", &[]).await;
+    scene.sign_in("alice").await.refused(NOTHING);
+    scene.try_enroll(&invitation["code"]).await.refused(INVITATION);
 }

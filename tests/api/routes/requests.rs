@@ -63,6 +63,8 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("PUT /api/v1/programs/{name}/retention", PROGRAMS),
     ("GET /api/v1/programs/{name}/originals", PROGRAMS),
     ("PUT /api/v1/programs/{name}/originals", PROGRAMS),
+    ("GET /api/v1/programs/{name}/sign-in", PROGRAMS),
+    ("PUT /api/v1/programs/{name}/sign-in", PROGRAMS),
     ("GET /api/v1/programs/{name}/decisions", PROGRAMS),
     ("PUT /api/v1/programs/{name}/decisions", PROGRAMS),
     ("POST /api/v1/programs/{name}/releases", PROGRAMS),
@@ -319,6 +321,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /program/retention", LOG),
     ("POST /program/originals", LOG),
     ("POST /program/decisions", LOG),
+    ("POST /program/sign-in", LOG),
     ("POST /program/title", LOG),
     ("POST /program/join", LOG),
     ("GET /program/agreement", LOG),
@@ -503,6 +506,13 @@ async fn program(world: &World, route: &str, target: &str, caller: &Caller) -> O
         }
         "GET /api/v1/programs/{name}/originals" => {
             server.get(format!("/api/v1/programs/{}/originals", World::program(target)))
+        }
+        "GET /api/v1/programs/{name}/sign-in" => {
+            server.get(format!("/api/v1/programs/{}/sign-in", World::program(target)))
+        }
+        "PUT /api/v1/programs/{name}/sign-in" => {
+            let path = format!("/api/v1/programs/{}/sign-in", World::program(target));
+            server.put(path).json(&json!({ "within_hours": null }))
         }
         "GET /api/v1/programs/{name}/decisions" => {
             server.get(format!("/api/v1/programs/{}/decisions", World::program(target)))

@@ -26,7 +26,7 @@ use crate::cli::{
 };
 
 /// Where `.ci/browser-module` puts it.
-const MODULE: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/../browser");
+pub const MODULE: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/../browser");
 
 /// A name model that knows one company, at the start of a passage.
 const MODEL: &str = r#"#!/bin/sh
@@ -68,7 +68,7 @@ fn encodings(secret: &[u8]) -> Vec<Vec<u8>> {
 }
 
 /// The recorded requests in lower case, followed by the content of each ZIP entry and PDF stream in them.
-fn unpacked(recorded: &[u8]) -> Vec<u8> {
+pub fn unpacked(recorded: &[u8]) -> Vec<u8> {
     let mut all = recorded.to_vec();
     let length = |at: usize| usize::from(u16::from_le_bytes([recorded[at], recorded[at + 1]]));
     let entries = memchr::memmem::find_iter(recorded, b"PK\x03\x04")
@@ -80,14 +80,14 @@ fn unpacked(recorded: &[u8]) -> Vec<u8> {
     all.to_ascii_lowercase()
 }
 
-fn has(sent: &[u8], secret: &[u8]) -> bool {
+pub fn has(sent: &[u8], secret: &[u8]) -> bool {
     encodings(secret)
         .iter()
         .any(|form| memchr::memmem::find(sent, &form.to_ascii_lowercase()).is_some())
 }
 
 /// Whether the requests have a file's bytes or its hash.
-fn has_file(sent: &[u8], path: &Path) -> bool {
+pub fn has_file(sent: &[u8], path: &Path) -> bool {
     let bytes = fs::read(path).unwrap();
     let hash = Hash::of(&bytes);
     // A plan names a file by the first six bytes of its hash.

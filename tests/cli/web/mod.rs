@@ -2,10 +2,12 @@
 
 mod admin;
 mod approvals;
+mod archive;
 mod crowd;
 pub(super) mod demo;
 mod detours;
 mod device;
+mod engines;
 mod first_run;
 mod flags;
 mod journey;
@@ -124,8 +126,12 @@ impl Site {
     }
 
     pub fn at(url: String) -> Self {
+        Self::in_browser(Browser::start(), url)
+    }
+
+    pub fn in_browser(browser: Browser, url: String) -> Self {
         let axe = fs::read_to_string(AXE).expect("axe-core is missing; run tests/run once");
-        Self { browser: Browser::start(), url, axe, complaints: RefCell::default() }
+        Self { browser, url, axe, complaints: RefCell::default() }
     }
 
     pub fn go(&self, path: &str) {

@@ -8,3 +8,5 @@ pub mod keys;
 pub mod oidc;
 pub mod programs;
 pub mod sessions;
+#[doc(hidden)]
+pub mod sign_in_rule;

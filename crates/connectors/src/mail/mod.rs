@@ -2,6 +2,8 @@
 //!
 //! Not here: what is written to whom, and when it is tried again.
 
+mod oauth;
+mod oauth_settings;
 mod reply;
 pub mod settings;
 mod smtp;

@@ -11,6 +11,8 @@ use lettre::message::Mailbox;
 use serde::Deserialize;
 use zeroize::Zeroizing;
 
+use super::oauth_settings::{OAuthSettings, OAuthTable, invalid};
+
 /// How the connection is protected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -105,6 +107,7 @@ struct File {
     username: Option<String>,
     password_file: Option<PathBuf>,
     trust_file: Option<PathBuf>,
+    oauth: Option<OAuthTable>,
 }
 
 impl MailSettings {
@@ -113,6 +116,18 @@ impl MailSettings {
     /// # Errors
     /// See [`MailSettingsError`].
     pub fn read(path: &Path) -> Result<Self, MailSettingsError> {
+        match Self::read_with_oauth(path)? {
+            (settings, None) => Ok(settings),
+            // This type cannot hold it, and mail must not be sent without the login.
+            (_, Some(_)) => {
+                Err(invalid(path, "read a file that has [oauth] with Courier::from_file").into())
+            }
+        }
+    }
+
+    pub(super) fn read_with_oauth(
+        path: &Path,
+    ) -> Result<(Self, Option<OAuthSettings>), MailSettingsError> {
         let file: File = settings::read(path)?;
         settings::filled(path, "server", &file.server)?;
         if file.security == Security::Plain && !is_here(&file.server) {
@@ -122,7 +137,13 @@ impl MailSettings {
         let from: Result<Mailbox, _> = file.from.parse();
         let found = file.from;
         let from = from.map_err(|_| MailSettingsError::From { path: path.into(), found })?;
+        let mailbox = file.username.clone().unwrap_or_else(|| from.email.to_string());
+        let oauth = file.oauth.map(|table| table.read(path, mailbox)).transpose()?;
         let login = match (file.username, file.password_file) {
+            (_, Some(_)) if oauth.is_some() => {
+                return Err(invalid(path, "set password_file or [oauth], not both").into());
+            }
+            (_, None) if oauth.is_some() => None,
             (None, None) => None,
             (Some(name), Some(secret)) => {
                 settings::filled(path, "username", &name)?;
@@ -132,18 +153,19 @@ impl MailSettings {
             _ => return Err(MailSettingsError::HalfLogin { path: path.into() }),
         };
         let trusted = file.trust_file.map(|name| settings::bytes(&settings::beside(path, &name)));
-        Ok(Self {
+        let settings = Self {
             server: file.server,
             port: file.port.unwrap_or(file.security.port()),
             security: file.security,
             from,
             login,
             trusted: trusted.transpose()?,
-        })
+        };
+        Ok((settings, oauth))
     }
 }
 
-fn is_here(server: &str) -> bool {
+pub(super) fn is_here(server: &str) -> bool {
     server == "localhost" || server.parse::<IpAddr>().is_ok_and(|it| it.is_loopback())
 }
 

@@ -1,6 +1,10 @@
 //! One connection to the server at a time: opened when there is something to send, closed afterwards.
 
-use std::time::{Duration, SystemTime};
+use std::{
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::{Duration, SystemTime},
+};
 
 use lettre::{
     Address, Message,
@@ -10,8 +14,9 @@ use lettre::{
     },
     transport::smtp::{
         Error,
-        authentication::{Credentials, DEFAULT_MECHANISMS},
+        authentication::{Credentials, DEFAULT_MECHANISMS, Mechanism},
         client::{AsyncSmtpConnection, Certificate, TlsParameters},
+        commands::Mail,
         extension::ClientId,
     },
 };
@@ -19,8 +24,10 @@ use tokio::{net::TcpStream, time::timeout};
 use uuid::Uuid;
 
 use super::{
+    oauth::TokenCache,
+    oauth_settings::{OAuthSettings, invalid},
     reply::Refusal,
-    settings::{MailSettings, Security},
+    settings::{MailSettings, MailSettingsError, Security},
 };
 
 /// Longest wait for the server to take the connection, and for each of its answers.
@@ -81,7 +88,9 @@ pub struct Courier {
     tls: Option<TlsParameters>,
     hello: ClientId,
     connection: Option<AsyncSmtpConnection>,
-    settings_file: Option<std::path::PathBuf>,
+    settings_file: Option<PathBuf>,
+    oauth: Option<OAuthSettings>,
+    tokens: Arc<TokenCache>,
 }
 
 impl Courier {
@@ -108,14 +117,26 @@ impl Courier {
         };
         // RFC 5321 §4.1.4 wants a name that stands for the sender.
         let hello = ClientId::Domain(settings.from.email.domain().to_owned());
-        Ok(Self { settings, tls, hello, connection: None, settings_file: None })
+        Ok(Self {
+            settings,
+            tls,
+            hello,
+            connection: None,
+            settings_file: None,
+            oauth: None,
+            tokens: Arc::default(),
+        })
     }
 
-    /// Reads the login from this settings file for each connection, so that a rotation needs no restart.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn renewing_login(self, settings_file: Option<std::path::PathBuf>) -> Self {
-        Self { settings_file, ..self }
+    /// A courier for a settings file, which may have an `[oauth]` table. The login is read again for each connection, so
+    /// a new secret needs no restart.
+    ///
+    /// # Errors
+    /// See [`MailSettingsError`].
+    pub fn from_file(path: &Path) -> Result<Self, MailSettingsError> {
+        let (settings, oauth) = MailSettings::read_with_oauth(path)?;
+        let courier = Self::new(settings).map_err(|error| invalid(path, &error.to_string()))?;
+        Ok(Self { settings_file: Some(path.to_owned()), oauth, ..courier })
     }
 
     /// A courier for the same server, with a connection of its own.
@@ -128,6 +149,8 @@ impl Courier {
             tls: tls.clone(),
             hello: hello.clone(),
             settings_file: self.settings_file.clone(),
+            oauth: self.oauth.clone(),
+            tokens: Arc::clone(&self.tokens),
             connection: None,
         }
     }
@@ -159,6 +182,24 @@ impl Courier {
         }
     }
 
+    /// Connects, signs in and names the sender, but sends nothing.
+    ///
+    /// # Errors
+    /// Why no message could be sent.
+    #[doc(hidden)]
+    pub async fn check(&mut self) -> Result<(), String> {
+        let sender = deliverable(self.settings.from.email.as_ref())
+            .ok_or("the sender's address is invalid")?;
+        let mut connection = self.connect().await?;
+        // A server that requires a login says so only here.
+        let named =
+            timeout(CONNECT_MAX, connection.command(Mail::new(Some(sender), Vec::new()))).await;
+        named.map_err(|_| TIMED_OUT)?.map_err(|error| problem(&error))?;
+        self.connection = Some(connection);
+        self.close().await;
+        Ok(())
+    }
+
     /// Says goodbye.
     pub async fn close(&mut self) {
         if let Some(mut connection) = self.connection.take() {
@@ -175,20 +216,44 @@ impl Courier {
             {
                 connection.starttls(tls, &self.hello).await.map_err(|error| problem(&error))?;
             }
-            // A login for another server is not sent to this one.
-            let current =
-                self.settings_file.as_deref().and_then(|file| MailSettings::read(file).ok());
-            let current = current.filter(|it| it.server == self.settings.server);
-            if let Some((name, password)) = &current.as_ref().unwrap_or(&self.settings).login {
-                let login = Credentials::new(name.clone(), password.to_string());
-                connection
-                    .auth(DEFAULT_MECHANISMS, &login)
-                    .await
-                    .map_err(|error| problem(&error))?;
-            }
+            self.sign_in(&mut connection).await?;
             Ok(connection)
         };
         timeout(SEND_MAX, opening).await.unwrap_or_else(|_| Err(TIMED_OUT.into()))
+    }
+
+    async fn sign_in(&self, connection: &mut AsyncSmtpConnection) -> Result<(), String> {
+        let current =
+            self.settings_file.as_deref().and_then(|file| MailSettings::read_with_oauth(file).ok());
+        // A login for another server is not sent to this one.
+        let (password, oauth) = match &current {
+            Some((settings, oauth)) if settings.server == self.settings.server => {
+                (&settings.login, oauth)
+            }
+            _ => (&self.settings.login, &self.oauth),
+        };
+        if let Some((name, password)) = password {
+            let login = Credentials::new(name.clone(), password.to_string());
+            connection.auth(DEFAULT_MECHANISMS, &login).await.map_err(|error| problem(&error))?;
+        }
+        let Some(oauth) = oauth else { return Ok(()) };
+        if !connection.server_info().supports_auth_mechanism(Mechanism::Xoauth2) {
+            return Err("the mail server does not offer XOAUTH2".to_owned());
+        }
+        let login =
+            Credentials::new(oauth.mailbox.clone(), self.tokens.get(oauth).await?.to_string());
+        let Err(error) = connection.auth(&[Mechanism::Xoauth2], &login).await else {
+            return Ok(());
+        };
+        self.tokens.expire().await;
+        // Google refuses with a challenge, which the library reports as a client error.
+        if error.is_client() || error.is_permanent() {
+            let code = Refusal::of(&error).map(|it| format!(" ({it})")).unwrap_or_default();
+            return Err(format!(
+                "the mail server rejected the OAuth token{code}; check the scope, and the client's permission for the mailbox"
+            ));
+        }
+        Err(problem(&error))
     }
 
     /// Connects and greets the server.

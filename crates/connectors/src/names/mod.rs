@@ -55,10 +55,13 @@ struct State {
 }
 
 impl Model {
-    /// The model in the per-user folder, or in `ATTESTRY_MODEL_DIR`.
+    /// The model in `ATTESTRY_MODEL_DIR` if that is set; otherwise the user's own, or else the one beside this program.
     #[must_use]
     pub fn find() -> Option<Self> {
-        Self::under(&layout::root()?)
+        [layout::root(), layout::bundled_root()]
+            .into_iter()
+            .flatten()
+            .find_map(|root| Self::under(&root))
     }
 
     /// The model that is installed under a folder for models.

@@ -33,6 +33,7 @@ pub(super) fn api() -> OpenApiRouter<AppState> {
         .merge(identity::programs::routes())
         .merge(identity::sessions::routes())
         .merge(identity::oidc::routes())
+        .merge(identity::sign_in_rule::routes())
         .merge(intake::submissions::routes())
         .merge(intake::decisions::routes())
         .merge(intake::task::routes())

@@ -7,6 +7,7 @@ use http::StatusCode;
 
 use crate::{
     Rejection, ServiceError,
+    kernel::restrictions::Restriction,
     kernel::{health::Dependency, quotas},
     registration::attestations::AttestationsRefused,
 };
@@ -103,7 +104,11 @@ fn classify(error: &ServiceError) -> (StatusCode, &'static str, &'static str) {
         E::Forbidden(refusal) if refusal.rules == [quotas::STORAGE_RULE] => {
             (S::PAYLOAD_TOO_LARGE, "storage-quota", "Over storage quota")
         }
-        E::Forbidden(_) => (S::FORBIDDEN, "forbidden", "Not allowed"),
+        E::Forbidden(refusal) => match Restriction::behind(refusal) {
+            Some(it @ Restriction::Suspended) => (S::FORBIDDEN, it.rule(), "Key suspended"),
+            Some(it @ Restriction::SignInOverdue) => (S::FORBIDDEN, it.rule(), "Sign-in required"),
+            None => (S::FORBIDDEN, "forbidden", "Not allowed"),
+        },
         E::Unauthenticated { .. } => (S::UNAUTHORIZED, "unauthenticated", "Not authenticated"),
         E::NothingGranted { .. } => (S::FORBIDDEN, "nothing-granted", "No role granted"),
         E::RolesNotGranted { .. } => (S::FORBIDDEN, "roles-not-granted", "Roles not granted"),

@@ -140,6 +140,7 @@ impl IdentityService {
     pub(crate) async fn officers(&self, program: &str) -> Result<Vec<KeyRecord>, ServiceError> {
         let mut staff = self.staff(program).await?;
         staff.retain(|key| is_officer(key.roles.as_slice()) && key.person.is_some());
+        staff.retain(|key| !self.kernel.restrictions.is_suspended(key));
         Ok(staff)
     }
 

@@ -31,6 +31,7 @@ pub mod rotate;
 pub mod sessions;
 pub mod sign_in;
 mod succession;
+mod suspension;
 pub mod tickets;
 mod undecided;
 #[doc(hidden)]

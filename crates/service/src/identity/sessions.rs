@@ -195,12 +195,13 @@ impl IdentityService {
         let moment = self.moment();
         let session = self.kernel.ledger.sessions().session_with(secret.digest(), moment).await?;
         let session = session.ok_or_else(over)?;
-        let key = self.kernel.valid_key(session.thumbprint).await.map_err(|error| match error {
-            ServiceError::UnknownKey { .. } | ServiceError::RevokedKey { .. } => {
-                ServiceError::Unauthenticated { reason: error.to_string() }
-            }
-            other => other,
-        })?;
+        let key =
+            self.kernel.acting_key(session.thumbprint).await.map_err(|error| match error {
+                ServiceError::UnknownKey { .. } | ServiceError::RevokedKey { .. } => {
+                    ServiceError::Unauthenticated { reason: error.to_string() }
+                }
+                other => other,
+            })?;
         if session.last_used_at + TOUCH_SECONDS <= moment.now {
             self.kernel.ledger.sessions().touch_session(session.id, moment.now).await?;
         }

@@ -2,7 +2,7 @@
 //! so a session for their key, or an invitation to enrol one.
 //!
 //! A provider speaks for who somebody is, never for what they state: that takes their key. What the
-//! groups give is asked at each sign-in; nothing of it is kept.
+//! groups give is asked at each sign-in, and suspends the keys whose roles it lacks.
 //!
 //! Nobody becomes a legal officer by it. Destroying takes two of them, and a provider cannot tell whether
 //! a newcomer is somebody who has a key here already, under another address or none.
@@ -86,6 +86,9 @@ impl IdentityService {
         };
         let keys: Vec<KeyRecord> = keys.into_iter().filter(|key| key.revoked.is_none()).collect();
         let keys = self.revoke_outdated_placeholders(keys, granted).await?;
+        if let Some(person) = person {
+            Box::pin(self.apply_sign_in(person, &keys, granted)).await?;
+        }
         for key in keys.iter().filter(|key| !is_covered(key, granted)) {
             // Whoever left a group does not stay on an older sign-in either.
             let thumbprint = key.key.thumbprint();
@@ -116,6 +119,7 @@ impl IdentityService {
                     return Err(ServiceError::InvitedOnly { program: name.to_owned() });
                 }
                 let person = self.joining(person, (identity, unverified), name).await?;
+                self.record_sign_in(person, granted).await?;
                 Ok(SignedIn::Invited(self.invite_signed_in(roles, name, person).await?))
             }
             (&[], Some(key)) => Err(ServiceError::RolesNotGranted {

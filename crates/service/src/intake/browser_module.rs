@@ -47,8 +47,8 @@ impl BrowserModule {
     /// The folder `browser` beside this program, as in the release archive, or one level up, as in a build directory.
     #[must_use]
     pub fn default_folder() -> Option<PathBuf> {
-        let program = std::env::current_exe().ok()?;
-        let mut folders = program.ancestors().skip(1).take(2).map(|it| it.join("browser"));
+        let beside = attestry_connectors::names::layout::program_folder()?;
+        let mut folders = beside.ancestors().take(2).map(|it| it.join("browser"));
         folders.find(|folder| folder.join(WASM).exists())
     }
 

@@ -13,7 +13,11 @@ use attestry_proof::{hash::Hash, key::Thumbprint};
 use attestry_store::ledger::{KeyRecord, SubmissionRecord};
 use uuid::{Uuid, fmt::Hyphenated};
 
-use super::{Kernel, explain::Explained};
+use super::{
+    Kernel,
+    explain::Explained,
+    restrictions::{Restriction, without_staff_roles},
+};
 use crate::ServiceError;
 
 /// What something is done to.
@@ -64,7 +68,7 @@ impl Refusal {
 
 impl std::fmt::Display for Refusal {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        if self.is_over_quota() {
+        if self.is_over_quota() || Restriction::behind(self).is_some() {
             return f.write_str(&self.says);
         }
         write!(f, "{} is not allowed ({}): {}", self.action, self.rules.join(", "), self.says)
@@ -99,6 +103,11 @@ impl Kernel {
         let policies = self.policies();
         let decision =
             self.ask(caller, action, thing, second, |request| policies.engine().decide(request));
+        if let Some(restriction) = caller.and_then(|key| self.restrictions.of(key))
+            && (!decision.allowed || restriction.bars(action))
+        {
+            return Err(self.restricted(restriction, action));
+        }
         if decision.allowed {
             return Ok(());
         }
@@ -133,6 +142,11 @@ impl Kernel {
         second: Option<&KeyRecord>,
         answer: impl FnOnce(&AccessRequest<'_>) -> T,
     ) -> T {
+        let [suspended_caller, suspended_second] = [caller, second].map(|key| {
+            key.filter(|key| self.restrictions.is_suspended(key)).map(without_staff_roles)
+        });
+        let caller = suspended_caller.as_ref().or(caller);
+        let second = suspended_second.as_ref().or(second);
         let mut ids = [[0; Hyphenated::LENGTH]; 5];
         let [caller_id, target_id, second_id, submission_id, owner_id] = &mut ids;
         let principal = caller

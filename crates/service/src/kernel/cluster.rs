@@ -77,6 +77,7 @@ impl Kernel {
             Some(nodes) => self.follow_nodes(nodes, &mut seen).await?,
             None => self.log.verify_ledger().await?,
         }
+        self.refresh_restrictions().await?;
         seen.refresh = refresh;
         Ok(())
     }
@@ -173,6 +174,10 @@ impl Kernel {
     /// Runs `work` on the newest state.
     pub(crate) async fn refreshed<T>(&self, work: Work<'_, T>) -> Result<T, ServiceError> {
         self.refresh().await?;
+        if self.ledger.nodes().is_some() {
+            // Another node may have an identity provider although this one has none.
+            self.read_restrictions().await?;
+        }
         work.await
     }
 

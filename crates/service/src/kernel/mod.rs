@@ -26,6 +26,8 @@ pub mod policies;
 pub mod quotas;
 pub mod read;
 pub(crate) mod records;
+#[doc(hidden)]
+pub mod restrictions;
 pub(crate) mod safeguards;
 pub mod sealing;
 pub(crate) mod setback;
@@ -74,6 +76,7 @@ pub(crate) struct Kernel {
     cluster: cluster::Cluster,
     events: events::Events,
     format: format::State,
+    pub(crate) restrictions: Opaque<restrictions::Restrictions>,
     pub(crate) meters: quotas::Meters,
     /// The name of the organization that runs the service.
     pub(crate) operator: Mutex<Option<String>>,
@@ -107,6 +110,7 @@ impl Kernel {
             cluster: cluster::Cluster::new(),
             events: events::Events::default(),
             format: format::State::new(),
+            restrictions: Opaque::new(restrictions::Restrictions::new()),
             meters: quotas::Meters::new(),
             operator: Mutex::new(None),
         });

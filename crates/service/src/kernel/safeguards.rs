@@ -63,6 +63,8 @@ pub(crate) enum Safeguard {
     Lifted { file: Digest },
     /// A change to organizations. `changes` is its JSON in base64, encrypted under the key of the bans and bound to `nonce`.
     Organizations { nonce: Digest, changes: String },
+    /// A key was suspended or reinstated, or a program's sign-in requirement changed.
+    Access { change: attestry_proof::record::AccessChange },
     /// The entry of an earlier record was not logged.
     Refused { leaf: Digest },
     /// A restore applied all earlier records, and the log continued from this head under this origin.
@@ -95,6 +97,7 @@ impl Safeguard {
             | Self::Quarantine { leaf, .. }
             | Self::Withdrawn { leaf, .. } => Some(leaf.0),
             Self::Started { .. }
+            | Self::Access { .. }
             | Self::Banned { .. }
             | Self::Erasing { .. }
             | Self::Lifted { .. }

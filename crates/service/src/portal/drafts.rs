@@ -459,7 +459,13 @@ impl PortalService {
 
     fn member_reading(&self, key: &KeyRecord, draft: &PortalDraft) -> Result<Reader, ServiceError> {
         if key.person.is_some() && key.person == draft.person && key.program == draft.program {
-            self.kernel.authorize(Some(key), Action::Attest, Thing::OwnSubmission(draft.id))?;
+            // A suspended contractor cannot sign the draft, but can still have its originals deleted.
+            let action = if self.kernel.restrictions.is_suspended(key) {
+                Action::Withdraw
+            } else {
+                Action::Attest
+            };
+            self.kernel.authorize(Some(key), action, Thing::OwnSubmission(draft.id))?;
             Ok(Reader::Contractor)
         } else if self.kernel.handles_cases_of(key, &draft.program) {
             Ok(Reader::Officer)

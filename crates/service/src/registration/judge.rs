@@ -85,7 +85,7 @@ impl RegistrationService {
             return Err(ServiceError::ReservedContentType { found: header.content_type.as_str() });
         }
         let policy = self.kernel.policy_unchanged();
-        let key = self.kernel.valid_key(header.issuer).await?;
+        let key = self.kernel.acting_key(header.issuer).await?;
         statement.verify(&key.key)?;
         self.refuse_stale(header.issued_at)?;
 
@@ -188,6 +188,15 @@ impl RegistrationService {
     ) -> Result<Judgement, Rejection> {
         self.kernel.format().await?.admit(payload)?;
         let kind = payload.kind();
+        // The rules would refuse too, but some of them answer "not found".
+        if let Some(restriction) = self.kernel.restrictions.of(key)
+            && !matches!(
+                kind.speaker(),
+                Speaker::Contractor | Speaker::Custodian | Speaker::Consumer
+            )
+        {
+            return Err(self.kernel.restricted(restriction, Action::StagePayload).into());
+        }
         // Holds, cases and releases have ids of the service's kind.
         let is_about_work =
             !matches!(kind.speaker(), Speaker::Legal | Speaker::Custodian | Speaker::Consumer);

@@ -120,7 +120,11 @@ impl ReleasesService {
         said: &PurgeConfirmed,
     ) -> Result<Judgement, ServiceError> {
         // Whoever may take a copy has to be able to say that it is gone.
-        let act = Action::DownloadRelease;
+        let act = if self.kernel.restrictions.is_suspended(key) {
+            Action::StateUse
+        } else {
+            Action::DownloadRelease
+        };
         let release = self.release_spoken_of(key, act, (said.release, said.stated)).await?;
         let Removed::Submissions(named) = &said.removed else {
             let reason = format!(

@@ -8,3 +8,5 @@ pub mod directory;
 pub mod governance;
 pub mod people;
 pub mod sessions;
+#[doc(hidden)]
+pub mod sign_ins;

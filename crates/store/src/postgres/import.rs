@@ -142,7 +142,7 @@ impl Table {
         // Triggers write to the named tables while others are copied, so those come last.
         const TABLES: &str = "SELECT name FROM sqlite_schema WHERE type = 'table'
             AND name NOT LIKE 'sqlite%' AND name NOT IN ('_sqlx_migrations', 'pending_steps')
-            ORDER BY name IN ('file_notes', 'flagged_files', 'identities', 'status_checks'), name";
+            ORDER BY name IN ('file_notes', 'flagged_files', 'identities', 'provider_sign_ins', 'status_checks'), name";
         const COLUMNS: &str =
             "SELECT name, type, pk FROM pragma_table_info(?) ORDER BY pk = 0, pk, cid";
         let names: Vec<String> = db::query_scalar(TABLES).fetch_all(source).await?;

@@ -4,6 +4,7 @@
 mod address;
 mod failover;
 mod import;
+mod inspect;
 mod nodes;
 mod pooler;
 mod pools;

@@ -72,6 +72,8 @@ impl Drop for Lease<'_> {
     }
 }
 
+pub(super) const LAST_BACKUP: &str = "SELECT value FROM cluster_changes WHERE name = 'backup'";
+
 impl Nodes {
     /// Adds the node as one that is starting.
     pub(super) async fn register(
@@ -283,8 +285,7 @@ impl Nodes {
 
     /// When any node last took a backup, Unix seconds.
     pub async fn last_backup(&self) -> Result<Option<i64>, StoreError> {
-        const LAST: &str = "SELECT value FROM cluster_changes WHERE name = 'backup'";
-        Ok(ask!(self.readers.acquire().await?, sqlx::query_scalar(LAST), fetch_optional)?)
+        Ok(ask!(self.readers.acquire().await?, sqlx::query_scalar(LAST_BACKUP), fetch_optional)?)
     }
 
     /// Deletes expired values and unused quotas.

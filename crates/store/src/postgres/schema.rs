@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// A step that has run never changes. Each later SQLite step needs one here.
-const STEPS: [(&str, &str); 18] = [
+const STEPS: [(&str, &str); 19] = [
     ("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql")),
     ("0002_key_tree", include_str!("../../migrations/postgres/0002_key_tree.sql")),
     ("0003_nodes", include_str!("../../migrations/postgres/0003_nodes.sql")),
@@ -31,6 +31,10 @@ const STEPS: [(&str, &str); 18] = [
     ("0016_named_party", include_str!("../../migrations/postgres/0016_named_party.sql")),
     ("0017_decisions", include_str!("../../migrations/postgres/0017_decisions.sql")),
     ("0018_ban_order", include_str!("../../migrations/postgres/0018_ban_order.sql")),
+    (
+        "0019_provider_sign_ins",
+        include_str!("../../migrations/postgres/0019_provider_sign_ins.sql"),
+    ),
 ];
 
 /// Also tells Attestry's schema from another program's.

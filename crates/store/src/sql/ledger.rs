@@ -508,6 +508,10 @@ impl Ledger for SqlLedger {
         Some(self)
     }
 
+    fn sign_ins(&self) -> Option<&dyn crate::identity::sign_ins::SignIns> {
+        Some(self)
+    }
+
     fn file_notes(&self) -> Option<&dyn crate::clearance::notes::FileNotes> {
         Some(self)
     }

@@ -67,6 +67,7 @@ pub(crate) fn ledger() -> Migrator {
         "0047_ban_order",
         "0048_submission_order",
         "0049_submissions_ordered",
+        "0050_provider_sign_ins",
     )
 }
 

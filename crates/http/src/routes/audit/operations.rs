@@ -54,6 +54,9 @@ struct Health {
     /// A problem that needs the operator's attention, although entries are still accepted.
     #[serde(skip_serializing_if = "Option::is_none")]
     warning: Option<&'static str>,
+    /// Parts that are missing or do not work: `browser-module`, `name-model`, `tesseract` or `mail`. They do not affect the
+    /// status. `attestry doctor` gives the next step for each.
+    gaps: Vec<&'static str>,
 }
 
 /// Check the log, the disk, the database, the guard, the vault and the key service.
@@ -73,7 +76,13 @@ async fn health(State(app): App, _: Probes) -> Response {
     let answers =
         !faults.contains(&Dependency::Database.failure()) && !app.service.log().is_history_lost();
     let warning = (answers && is_contradicted(&app).await).then_some(CONTRADICTED);
-    let health = Health { status: if ok { "ok" } else { "stopped" }, entries, reason, warning };
+    let health = Health {
+        status: if ok { "ok" } else { "stopped" },
+        entries,
+        reason,
+        warning,
+        gaps: app.service.installation_gaps(),
+    };
     let status = if ok { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     (status, Json(health)).into_response()
 }

@@ -10,4 +10,5 @@ pub mod oidc;
 pub mod programs;
 pub mod sessions;
 pub(super) mod setup;
+pub(super) mod sign_in_rule;
 pub(super) mod wrapped_keys;

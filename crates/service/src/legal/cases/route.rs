@@ -72,7 +72,7 @@ impl LegalService {
             if key.person.is_some() && self.kernel.handles_cases_of(&key, &key.program) {
                 officers.push(Arc::clone(&key));
             }
-            if key.roles.contains(Role::Admin) {
+            if key.roles.contains(Role::Admin) && !self.kernel.restrictions.is_suspended(&key) {
                 administrators.push(key);
             }
         }

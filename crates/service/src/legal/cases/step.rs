@@ -426,7 +426,11 @@ impl LegalService {
         for approval in approvals.iter().filter(|it| it.approves == record.step_leaf) {
             let officer = self.kernel.key(approval.officer).await?;
             let other = self.kernel.are_two_people(&officer, &decider).await?;
-            if same_list && other && officer.revoked.is_none() {
+            if same_list
+                && other
+                && officer.revoked.is_none()
+                && !self.kernel.restrictions.is_suspended(&officer)
+            {
                 return Ok(true);
             }
         }

@@ -6,4 +6,5 @@ pub(super) mod governance;
 pub(super) mod invitations;
 pub(super) mod people;
 pub(super) mod sessions;
+mod sign_ins;
 pub(crate) mod tokens;

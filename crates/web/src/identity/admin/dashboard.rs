@@ -8,6 +8,7 @@ use attestry_service::{
         enroll::OPERATIONS,
         progress::{Progress, STUCK_AFTER_DAYS},
     },
+    installation,
     kernel::authorize::{Action, Thing},
     setup::FIRST_PROGRAM,
 };
@@ -23,9 +24,6 @@ use super::{
     invite::{ProgramChoice, program_choices},
 };
 use crate::{frame::Frame, identity::session::to_sign_in, words::Time};
-
-/// An older backup does not count.
-const BACKUP_DAYS_MAX: i64 = 7;
 
 #[derive(Template)]
 #[template(path = "dashboard.html")]
@@ -91,11 +89,10 @@ pub(super) async fn show(
     let program = which.program.as_deref().unwrap_or_else(|| default_program(&app, key));
     let progress = app.service.progress(key, program).await?;
     let last_backup = app.service.last_backup(key).await?;
-    let since = app.service.now() - BACKUP_DAYS_MAX * 24 * 3600;
-    let is_backed_up = last_backup.is_some_and(|at| at > since);
+    let is_backed_up = installation::backups(last_backup, app.service.now()).is_ok();
     let is_own = program == key.program;
     let lost_keys = if is_own { app.service.recoveries(key).await?.len() } else { 0 };
-    let mut checklist = checklist(&app, &progress, is_backed_up);
+    let mut checklist = checklist(&app, &progress, is_backed_up).await;
     let is_done = app.service.dual_control_since(program).await?.is_some();
     if is_done || app.service.awaits_dual_control(program).await? {
         checklist.insert(
@@ -143,16 +140,22 @@ pub(super) fn default_program<'a>(app: &AppState, key: &'a KeyRecord) -> &'a str
     if key.program == OPERATIONS && may_invite { FIRST_PROGRAM } else { &key.program }
 }
 
-fn checklist(app: &AppState, progress: &Progress, is_backed_up: bool) -> Vec<Check> {
+async fn checklist(app: &AppState, progress: &Progress, is_backed_up: bool) -> Vec<Check> {
+    let is_confined = app.service.worker_confinement().await.is_ok();
+    let gaps = app.service.installation_gaps();
+    let passes = |name: &str| !gaps.contains(&name);
     let mail = if app.service.can_send_mail() { "setup-mail-broken" } else { "setup-mail-how" };
     let check = |what, how, is_done, role| Check { what, how, is_done, role };
     vec![
-        check("setup-mail", mail, app.service.is_mail_working(), None),
+        check("setup-mail", mail, passes(installation::MAIL), None),
         check("setup-admin", "setup-admin-how", progress.administrators >= 1, Some("admin")),
         check("setup-officers", "setup-officers-how", progress.officers >= 2, Some("legal")),
         check("setup-reviewer", "setup-reviewer-how", progress.reviewers >= 1, Some("reviewer")),
         check("setup-backup", "setup-backup-how", is_backed_up, None),
-        check("setup-module", "setup-module-how", app.service.browser_module().is_some(), None),
+        check("setup-module", "setup-module-how", passes(installation::BROWSER_MODULE), None),
+        check("setup-model", "setup-model-how", passes(installation::NAME_MODEL), None),
+        check("setup-tesseract", "setup-tesseract-how", passes(installation::TESSERACT), None),
+        check("setup-workers", "setup-workers-how", is_confined, None),
     ]
 }
 

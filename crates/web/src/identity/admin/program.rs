@@ -1,7 +1,7 @@
 //! A program: who its members are, who is invited, and its terms.
 
 use askama::Template;
-use attestry_api::problem::Problem;
+use attestry_api::{identity::sign_in_rule::SignInStatus, problem::Problem};
 use attestry_http::{App, AppState};
 use attestry_proof::{hash::Hash, payload::fields::Digest, size::LeafIndex};
 use attestry_service::{
@@ -52,6 +52,7 @@ struct ProgramPage<'a> {
     may_set_retention: bool,
     allows_originals: bool,
     requires_decisions: bool,
+    sign_in: SignInStatus,
     lacks_browser_module: bool,
     /// For whoever runs the service: whether some public notices would reach no one.
     lacks_notice_officer: bool,
@@ -158,6 +159,11 @@ pub(super) async fn show(
         may_set_retention: may(Action::SetRetention),
         allows_originals,
         requires_decisions: app.service.requires_decisions(program).await?,
+        sign_in: if is_named {
+            app.service.sign_in_status(key, program).await?
+        } else {
+            SignInStatus::default()
+        },
         lacks_browser_module: app.service.browser_module().is_none(),
         opened: opened.collect(),
         last_opened,

@@ -111,6 +111,18 @@ pub(super) async fn decisions(State(app): App, act: Act) -> Result<Response, Pro
     Ok(Redirect::to("/program#decisions").into_response())
 }
 
+/// `POST /program/sign-in`.
+pub(super) async fn sign_in(State(app): App, act: Act) -> Result<Response, Problem> {
+    let hours = act
+        .typed
+        .filled("hours")
+        .map(|it| it.parse())
+        .transpose()
+        .map_err(|_| mend("hours", "mend-hours"))?;
+    app.service.require_sign_in(&act.key, &act.key.program, hours).await?;
+    Ok(Redirect::to("/program#sign-in").into_response())
+}
+
 /// `POST /program/title`.
 pub(super) async fn rename(State(app): App, act: Act) -> Result<Response, Problem> {
     app.service.rename_program(&act.key, act.typed.get("title")).await?;

@@ -99,6 +99,18 @@ program-originals-forbidden = Das Hochladen von Originalen ist verboten. Auftrag
 program-originals-no-module = Dieser Dienst kann nicht im Browser anonymisieren, daher brauchen Auftragnehmer die Kommandozeile. Bitten Sie den Betreiber, das Browser-Modul zu installieren.
 program-originals-allow = Hochladen von Originalen erlauben
 program-originals-forbid = Hochladen von Originalen verbieten
+key-is-suspended = Gesperrt
+key-is-overdue = Anmeldung überfällig
+recent-sign-in = Aktuelle Anmeldung
+recent-sign-in-optional = Mitarbeitende können allein mit ihrem Schlüssel handeln. Wer das Unternehmen verlässt und Single Sign-on nie wieder nutzt, behält den Zugang, bis Sie den Schlüssel widerrufen.
+recent-sign-in-required = { $count ->
+    [one] Mitarbeitende können nur innerhalb einer Stunde nach dem Single Sign-on handeln.
+   *[other] Mitarbeitende können nur innerhalb von { $count } Stunden nach dem Single Sign-on handeln.
+}
+recent-sign-in-unenforced = Die Vorgabe wird nicht durchgesetzt, weil Single Sign-on in diesem Programm keine Mitarbeiterrolle gewährt.
+recent-sign-in-exempt = Ausgenommen, weil keine Gruppe die Rolle gewährt:
+recent-sign-in-hours = Stunden (leer: keine Frist)
+recent-sign-in-save = Frist speichern
 program-decisions = Offene Einträge
 program-decisions-optional = Die Anonymisierung listet Wörter auf, die einen Kunden verraten könnten. Auftragnehmer dürfen sie offen lassen; bei der Prüfung werden sie angezeigt.
 program-decisions-required = Auftragnehmer müssen jeden aufgelisteten Eintrag ersetzen, schwärzen oder behalten. Andere Arbeit lässt sich weder einreichen noch annehmen.
@@ -323,7 +335,13 @@ setup-officers-how = Zum Löschen von Inhalten sind zwei verschiedene Personen n
 setup-reviewer = Ein Prüfer
 setup-reviewer-how = Ohne Prüfung wird keine Einreichung freigegeben.
 setup-module = Anonymisierung auf den Geräten der Einreichenden
-setup-module-how = Das Browser-Modul fehlt; Einreichende müssen daher ihre Originale hochladen oder die Kommandozeile verwenden. Bitten Sie den Betrieb, es aus dem Release-Archiv zu installieren oder mit „.ci/browser-module“ zu bauen.
+setup-module-how = Das Browser-Modul fehlt; Einreichende müssen daher ihre Originale hochladen oder die Kommandozeile verwenden. Bitten Sie den Betrieb, „attestry doctor“ auszuführen.
+setup-model = Namen erkennen
+setup-model-how = Das Namensmodell fehlt; der Dienst kann daher Namen von Personen und Firmen übersehen. Bitten Sie den Betrieb, „attestry doctor“ auszuführen.
+setup-tesseract = Text in Bildern lesen
+setup-tesseract-how = Das Programm tesseract fehlt; der Dienst kann daher Bilder und gescannte Seiten nicht prüfen. Bitten Sie den Betrieb, „attestry doctor“ auszuführen.
+setup-workers = Hochgeladene Dokumente isolieren
+setup-workers-how = Die Prozesse, die Dokumente lesen, sind auf diesem System nicht vollständig abgeschottet. Bitten Sie den Betrieb, „attestry doctor“ auszuführen.
 setup-backup = Eine Sicherung in den letzten sieben Tagen
 setup-backup-how = Bitten Sie den Betreiber, täglich „attestry backup“ auszuführen.
 setup-last-backup = Letzte Sicherung:

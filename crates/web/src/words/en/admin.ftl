@@ -99,6 +99,18 @@ program-originals-forbidden = Uploading originals is forbidden. Contractors anon
 program-originals-no-module = This service cannot anonymize in the browser, so contractors need the command line. Ask the operator to install the browser module.
 program-originals-allow = Allow uploading originals
 program-originals-forbid = Forbid uploading originals
+key-is-suspended = Suspended
+key-is-overdue = Sign-in overdue
+recent-sign-in = Recent sign-in
+recent-sign-in-optional = Staff can act with their key alone. Someone who leaves the company and never uses single sign-on again keeps their access until you revoke their key.
+recent-sign-in-required = { $count ->
+    [one] Staff can act only within one hour of using single sign-on.
+   *[other] Staff can act only within { $count } hours of using single sign-on.
+}
+recent-sign-in-unenforced = The requirement is not enforced, because single sign-on grants no staff role in this program.
+recent-sign-in-exempt = Exempt, because no group grants the role:
+recent-sign-in-hours = Hours (empty for no limit)
+recent-sign-in-save = Save limit
 program-decisions = Undecided items
 program-decisions-optional = The anonymizer lists words that may identify a client. Contractors may leave them undecided, and the reviewer sees those.
 program-decisions-required = Contractors must replace, redact or keep every item that the anonymizer lists. Other work can be neither submitted nor accepted.
@@ -323,7 +335,13 @@ setup-officers-how = Erasing content takes two different people. They count once
 setup-reviewer = A reviewer
 setup-reviewer-how = No submission is cleared without a review.
 setup-module = Anonymizing on contractors’ devices
-setup-module-how = The browser module is missing, so contractors have to upload their originals or use the command line. Ask the operator to install it from the release archive, or to build it with “.ci/browser-module”.
+setup-module-how = The browser module is missing, so contractors have to upload their originals or use the command line. Ask the operator to run “attestry doctor”.
+setup-model = Finding names
+setup-model-how = The name model is missing, so the service’s scans may miss the names of people and companies. Ask the operator to run “attestry doctor”.
+setup-tesseract = Reading text in images
+setup-tesseract-how = The program tesseract is missing, so the service cannot check images and scanned pages. Ask the operator to run “attestry doctor”.
+setup-workers = Isolating uploaded documents
+setup-workers-how = The processes that read documents are not fully confined on this system. Ask the operator to run “attestry doctor”.
 setup-backup = A backup in the last seven days
 setup-backup-how = Ask the operator to run “attestry backup” every day.
 setup-last-backup = Last backup:

@@ -1,0 +1,251 @@
+//! Checks an installation's stores and settings without opening them for use, so it is safe beside a running service.
+
+use std::{error::Error, path::Path, time::Duration};
+
+use attestry_connectors::timestamp::Authority;
+use attestry_http::server::Listener;
+use attestry_log::OpenError;
+use attestry_platform::{
+    clock::{Clock as _, SystemClock},
+    disk::Disk,
+    keys::LogSigners,
+};
+use attestry_proof::size::TreeSize;
+use attestry_service::{
+    installation::{self, Finding, Verdict},
+    kernel::health::Dependency,
+};
+use attestry_store::{inspect, postgres::Address};
+
+use crate::{
+    StartError,
+    backends::{Backends, Kek},
+    config::{Identity, Listen, Storage},
+    database, restore,
+};
+
+/// With less free space, the check warns.
+const FREE_BYTES_MIN: u64 = 1 << 30;
+
+/// How long the check of the guard waits for the database, which has a check of its own.
+const DATABASE_WAIT: Duration = Duration::from_secs(4);
+
+type Checked<T = Finding> = Result<T, Box<dyn Error>>;
+
+/// Checks the policies and the listener's settings.
+///
+/// # Errors
+/// What a start would report.
+pub async fn check_settings(identity: &Identity, listen: &Listen) -> Result<(), StartError> {
+    crate::require_public_url(listen)?;
+    Listener::check(listen.address, listen.tls.as_ref(), listen.trusted_proxy).await?;
+    listen.timestamp.clone().map(Authority::new).transpose().map_err(StartError::Timestamp)?;
+    if identity.policies.is_some() {
+        crate::load_policies(identity)?;
+    }
+    Ok(())
+}
+
+/// The stores that the settings name.
+pub struct Stores {
+    pub storage: Storage,
+    pub address: Option<Address>,
+    pub backends: Backends,
+}
+
+impl Stores {
+    /// Checks one of the dependencies that `/health` reports on.
+    pub async fn check(&self, dependency: Dependency) -> Finding {
+        let (checked, next_step) = match dependency {
+            Dependency::Disk => (
+                self.disk().await,
+                "Check --data, its owner and its free space, as the user who runs the service.",
+            ),
+            Dependency::Database => (
+                self.database().await,
+                "Check --data and --database; for a lost database, see docs/operations/BACKUP.md.",
+            ),
+            Dependency::Guard => (
+                self.guard().await,
+                "Check --guard, and its disk or the AWS_* variables; see docs/operations/BACKUP.md.",
+            ),
+            Dependency::Vault => {
+                (self.vault().await, "Check --vault, and its disk or the AWS_* variables.")
+            }
+            Dependency::KeyService => {
+                (self.root_key().await, "Check --kek, and its disk or the key service's token.")
+            }
+            _ => {
+                (Err("this version cannot check it".into()), "Ask /health of the running service.")
+            }
+        };
+        checked.unwrap_or_else(|error| Verdict::Failed.because(error, next_step))
+    }
+
+    pub async fn backups(&self) -> Finding {
+        let last =
+            match self.address.as_ref().filter(|_| self.backends.are_shared() && self.has_log()) {
+                Some(address) => address.last_backup().await,
+                None => Ok(Disk::of(&self.storage.data).last_backup()),
+            };
+        match last {
+            Ok(last) => installation::backups(last, SystemClock.now().timestamp()),
+            Err(error) => Verdict::Failed
+                .because(error, "Repair the database, which records the time of the last backup."),
+        }
+    }
+
+    /// Decided without the database, so that its outage fails no other check.
+    fn has_log(&self) -> bool {
+        LogSigners::in_use(&self.storage.log_keys()) || database::has_sqlite(&self.storage)
+    }
+
+    async fn disk(&self) -> Checked {
+        let data = &self.storage.data;
+        require_writable(data)?;
+        restore::refuse_unfinished(&self.storage)?;
+        if !self.has_log() {
+            return Ok(Verdict::Warning.because(
+                format_args!("{} holds no log, so `attestry serve` would create one", data.display()),
+                "If you have a log already, name its directory with --data, or its settings with --config.",
+            ));
+        }
+        LogSigners::read(&self.storage.log_keys())?;
+        self.backends.check_locations(&self.storage, true)?;
+        let disk = Disk::of(data);
+        if disk.is_full(0).await {
+            return Err(Dependency::Disk.failure().into());
+        }
+        let free = disk.room()?.free;
+        let detail = format!("{} has {} MiB free", data.display(), free >> 20);
+        Ok(if free < FREE_BYTES_MIN {
+            Verdict::Warning.because(detail, "Free some space, or enlarge the disk.")
+        } else {
+            Finding::ok(detail)
+        })
+    }
+
+    async fn log_size(&self) -> Checked<u64> {
+        let storage = &self.storage;
+        database::check_engine(storage, self.address.as_ref())?;
+        if let Some(address) = &self.address {
+            let (contents, size) = address.inspect().await?;
+            database::check_contents(storage, address, contents)?;
+            return Ok(size);
+        }
+        require_writable(&storage.ledger())?;
+        if !database::has_sqlite(storage) {
+            return Ok(0);
+        }
+        require_writable(&storage.keyring())?;
+        inspect::require_keyring(&storage.keyring())
+            .await
+            .map_err(|error| format!("keyring.db: {error}"))?;
+        Ok(inspect::log_size(&storage.ledger())
+            .await
+            .map_err(|error| format!("ledger.db: {error}"))?)
+    }
+
+    async fn database(&self) -> Checked {
+        let name = self.address.as_ref().map_or_else(|| "SQLite".to_owned(), ToString::to_string);
+        match self.log_size().await? {
+            0 if self.has_log() => {
+                Err(format!("{name} holds no log, but the data directory belongs to one").into())
+            }
+            size => Ok(Finding::ok(format_args!("{name}, {size} entries"))),
+        }
+    }
+
+    async fn guard(&self) -> Checked {
+        let place = if let Some(bucket) = &self.backends.guard {
+            Backends::check_buckets(&[("guard", bucket)], &self.storage, self.has_log()).await?;
+            bucket.to_string()
+        } else {
+            require_writable(&self.storage.guard)?;
+            require_writable(&self.storage.guard.join("head"))?;
+            self.storage.guard.display().to_string()
+        };
+        // The guard is read first, because a running service commits to the database first.
+        let Some(head) = self.backends.remembered(&self.storage, None)? else {
+            if self.has_log() {
+                return Err(format!("{place} has no record of this log").into());
+            }
+            return Ok(Finding::ok(format_args!("{place}, not used yet")));
+        };
+        let Ok(Ok(size)) = tokio::time::timeout(DATABASE_WAIT, self.log_size()).await else {
+            let detail = format!("{place} could not be compared with the database");
+            return Ok(Verdict::Warning.because(detail, "Repair the database, and check again."));
+        };
+        if size < head.size.0 {
+            return Err(OpenError::Rollback { remembered: head.size, found: TreeSize(size) }.into());
+        }
+        if self.backends.guard.is_none() && is_on_same_disk(&self.storage.guard, &self.storage.data)
+        {
+            return Ok(Verdict::Warning.because(
+                format_args!("{place} is on the same disk as the data, so one failure loses both"),
+                "Stop the service, move that directory to another disk, and name it with --guard.",
+            ));
+        }
+        Ok(Finding::ok(format_args!("{place}, at {} entries", head.size)))
+    }
+
+    async fn vault(&self) -> Checked {
+        if let Some(bucket) = &self.backends.vault {
+            Backends::check_buckets(&[("vault", bucket)], &self.storage, self.has_log()).await?;
+            return Ok(Finding::ok(bucket));
+        }
+        let folder = self.storage.vault();
+        require_writable(&folder)?;
+        if self.has_log() && !folder.is_dir() {
+            return Err(format!("{} is missing", folder.display()).into());
+        }
+        Ok(Finding::ok(folder.display()))
+    }
+
+    async fn root_key(&self) -> Checked {
+        self.backends.check_kek(&self.storage, self.has_log()).await?;
+        let kek = self.backends.kek_or_default(&self.storage);
+        if let Kek::Directory(folder) = &kek {
+            require_writable(folder)?;
+            if self.has_log() && kek.is_unused().await? {
+                return Err(format!("{kek} holds no root key").into());
+            }
+        }
+        Ok(Finding::ok(kek))
+    }
+}
+
+/// Checks that this user can read and write the path, or create it.
+#[cfg(unix)]
+fn require_writable(path: &Path) -> Checked<()> {
+    use rustix::{
+        fs::{Access, access},
+        io::Errno,
+    };
+    for place in std::path::absolute(path)?.ancestors() {
+        match access(place, Access::READ_OK | Access::WRITE_OK) {
+            Ok(()) => break,
+            Err(Errno::NOENT) => {}
+            Err(error) => {
+                return Err(format!("cannot write to {}: {error}", place.display()).into());
+            }
+        }
+    }
+    Ok(())
+}
+
+#[cfg(not(unix))]
+fn require_writable(_: &Path) -> Checked<()> {
+    Err("the service needs Unix".into())
+}
+
+#[cfg(unix)]
+fn is_on_same_disk(one: &Path, other: &Path) -> bool {
+    let device = |path: &Path| rustix::fs::stat(path).ok().map(|it| it.st_dev);
+    device(one) == device(other)
+}
+
+#[cfg(not(unix))]
+fn is_on_same_disk(_: &Path, _: &Path) -> bool {
+    false
+}

@@ -1,0 +1,192 @@
+//! What each check of `attestry doctor` does. None of them writes to a store or sends a message.
+
+use std::{error::Error, path::Path, time::Duration};
+
+use attestry_app::inspect::{Stores, check_settings};
+use attestry_connectors::{
+    mail::Courier,
+    names::Model,
+    ocr,
+    raster::{DrawError, OfficeProgram},
+};
+use attestry_http::oidc::{Oidc, Wish, settings::OidcSettings};
+use attestry_platform::clock::{Clock as _, SystemClock};
+use attestry_scrub::ocr::Ocr as _;
+use attestry_service::{
+    installation::{self, Finding, Verdict},
+    kernel::health::Dependency,
+};
+use attestry_worker::Workers;
+
+use super::{Arguments, DEADLINE};
+use crate::cli::model;
+
+/// The only text that a check converts or sends.
+const SAMPLE: &str = "The report was delivered on Monday.";
+
+type Checked = Result<Finding, Box<dyn Error>>;
+
+#[derive(Clone, Copy)]
+pub(super) enum Check {
+    Settings,
+    BrowserModule,
+    NameModel,
+    Tesseract,
+    Office,
+    Workers,
+    SecondReader,
+    Mail,
+    SingleSignOn,
+    Store(Dependency),
+    Backups,
+}
+
+impl Check {
+    pub(super) fn all() -> impl Iterator<Item = Self> {
+        let parts = [
+            Self::Settings,
+            Self::BrowserModule,
+            Self::NameModel,
+            Self::Tesseract,
+            Self::Office,
+            Self::Workers,
+            Self::SecondReader,
+            Self::Mail,
+            Self::SingleSignOn,
+        ];
+        parts.into_iter().chain(Dependency::ALL.map(Self::Store)).chain([Self::Backups])
+    }
+
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Settings => "settings",
+            Self::BrowserModule => installation::BROWSER_MODULE,
+            Self::NameModel => installation::NAME_MODEL,
+            Self::Tesseract => installation::TESSERACT,
+            Self::Office => "libreoffice",
+            Self::Workers => "workers",
+            Self::SecondReader => "second-reader",
+            Self::Mail => installation::MAIL,
+            Self::SingleSignOn => "single-sign-on",
+            Self::Store(dependency) => dependency.label(),
+            Self::Backups => "backups",
+        }
+    }
+
+    pub(super) async fn run(self, arguments: &Arguments) -> Finding {
+        let checked = self.probe(arguments).await;
+        checked.unwrap_or_else(|error| {
+            Verdict::Failed
+                .because(error, "Correct this; until then, `attestry serve` does not start.")
+        })
+    }
+
+    /// An error is a setting that `serve` would refuse.
+    async fn probe(self, arguments: &Arguments) -> Checked {
+        Ok(match self {
+            Self::Settings => {
+                check_settings(&arguments.identity(), &arguments.listen()?).await?;
+                Finding::ok("the options and the files that they name can be read")
+            }
+            Self::BrowserModule if arguments.no_browser_module => Verdict::Warning.because(
+                "turned off, so contractors must upload their originals to anonymize them in the browser",
+                "Remove --no-browser-module.",
+            ),
+            Self::BrowserModule => installation::browser_module(arguments.module()?.as_ref()),
+            Self::NameModel => installation::name_model(Model::find().map(|found| {
+                model::check(&found).map(|()| format!("{} in {}", found.name(), found.folder().display()))
+            })),
+            Self::Tesseract => installation::tesseract(ocr::installed().map(|it| it.name_and_version())),
+            Self::Office => office(arguments.office_program.as_deref())?,
+            Self::Workers => installation::confinement(&Workers::new(arguments.workers())).await,
+            Self::SecondReader => second_reader(arguments).await?,
+            Self::Mail => mail(arguments.mail.as_deref()).await?,
+            Self::SingleSignOn => single_sign_on(arguments).await?,
+            Self::Store(dependency) => stores(arguments)?.check(dependency).await,
+            Self::Backups => stores(arguments)?.backups().await,
+        })
+    }
+}
+
+fn stores(arguments: &Arguments) -> Result<Stores, Box<dyn Error>> {
+    let named = &arguments.storage;
+    Ok(Stores { storage: named.storage(), address: named.address()?, backends: named.backends()? })
+}
+
+fn office(program: Option<&Path>) -> Checked {
+    const INSTALL: &str = "Install LibreOffice with Writer, Calc and Impress, and set --office-program to the path of soffice.";
+    let Some(program) = program else {
+        return Ok(Verdict::Off.because(
+            "not configured, so reviewers get no page previews of Office files",
+            INSTALL,
+        ));
+    };
+    // With the real data directory, opening would clear the running service's conversions.
+    let scratch = tempfile::tempdir()?;
+    // It ends before the deadline, so that LibreOffice is stopped and its files are removed.
+    let office = OfficeProgram::open(program, scratch.path())?
+        .with_time_max(DEADLINE - Duration::from_secs(1));
+    let program = program.display();
+    Ok(match office.pdf(SAMPLE.as_bytes(), "txt") {
+        Ok(_) => Finding::ok(format_args!("{program} converted a text document")),
+        Err(DrawError::TooSlow) => Verdict::Failed.because(
+            format_args!("{program} did not convert a text document in time"),
+            "Try again when this machine is idle; LibreOffice's first start is slow.",
+        ),
+        Err(_) => Verdict::Failed
+            .because(format_args!("{program} could not convert a text document"), INSTALL),
+    })
+}
+
+async fn second_reader(arguments: &Arguments) -> Checked {
+    let Some((reader, provider)) = arguments.second_reader.reader()? else {
+        return Ok(Verdict::Off.because(
+            "not configured, so only people judge whether facts identify a client",
+            "To offer a language model, set --second-reader; see docs/operations/SECOND-READER.md.",
+        ));
+    };
+    let mut budget = usize::MAX;
+    Ok(match reader.read(SAMPLE, &mut budget, None).await.unread {
+        None => Finding::ok(format_args!("{provider} at {} read a test sentence", reader.host())),
+        Some(cause) => Verdict::Failed.because(
+            cause,
+            "Check --second-reader, --second-reader-model and ATTESTRY_SECOND_READER_KEY.",
+        ),
+    })
+}
+
+async fn mail(file: Option<&Path>) -> Checked {
+    let Some(file) = file else { return Ok(installation::mail(None)) };
+    let checked = Courier::from_file(file)?.check().await;
+    Ok(installation::mail(Some(
+        checked
+            .map(|()| "the server accepts the login and the sender; nothing was sent".to_owned()),
+    )))
+}
+
+async fn single_sign_on(arguments: &Arguments) -> Checked {
+    let Some(file) = &arguments.oidc else {
+        return Ok(Verdict::Off.because(
+            "not configured, so an administrator must revoke the keys of staff who leave",
+            "To use an identity provider, set --oidc FILE; see docs/operations/SSO.md.",
+        ));
+    };
+    let scheme = if arguments.tls_cert.is_some() { "https" } else { "http" };
+    let base_url =
+        arguments.public_url.clone().unwrap_or_else(|| format!("{scheme}://{}", arguments.listen));
+    let provider = Oidc::new(OidcSettings::read(file)?, base_url.trim_end_matches('/'))?;
+    // This only fetches the provider's metadata and keys. The sign-in is discarded, so it needs no secrets.
+    let begun = provider
+        .begin(Wish { program: None, person: None }, SystemClock.now().timestamp(), || [0; 32])
+        .await;
+    Ok(match begun {
+        Ok(_) => Finding::ok(format_args!(
+            "{} publishes its keys; only a sign-in tests the client secret",
+            provider.settings().issuer
+        )),
+        Err(error) => Verdict::Failed.because(
+            error,
+            "Check the issuer in the --oidc file, and that this machine can reach it.",
+        ),
+    })
+}

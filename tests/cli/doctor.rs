@@ -1,0 +1,160 @@
+//! `attestry doctor`.
+
+use std::{collections::BTreeMap, fs, net::TcpListener, path::Path};
+
+use attestry_proof::hash::Hash;
+use serde_json::Value;
+
+use crate::{
+    cli::{
+        model::install_script,
+        scene::Scene,
+        support::{DONE, REFUSED, Service, attestry, finish, names, program, text},
+    },
+    support::{language_model::LanguageModel, postgres::Schema, wait::until},
+};
+
+/// Each check's status and detail, by name.
+type Report = BTreeMap<String, String>;
+
+fn doctor_in(data: &Path, options: &[&str], variables: &[(&str, &str)]) -> Report {
+    let mut command = program(
+        &[&["--json", "doctor", "--no-browser-module", "--data", text(data)], options].concat(),
+    );
+    command.envs(variables.iter().copied());
+    let run = finish(command);
+    let report = run.json();
+    run.exits(if report["failed"] == 0 { DONE } else { REFUSED });
+    let row = |check: &Value| {
+        let [name, status, detail] =
+            ["name", "status", "detail"].map(|it| check[it].as_str().unwrap());
+        assert_eq!(check["next_step"].is_null(), status == "ok", "{check}");
+        (name.to_owned(), format!("{status}: {detail}"))
+    };
+    report["checks"].as_array().unwrap().iter().map(row).collect()
+}
+
+/// Asks again if a busy machine made a check miss the deadline.
+fn doctor(data: &Path, options: &[&str]) -> Report {
+    until("every check answers", || {
+        Some(doctor_in(data, options, &[]))
+            .filter(|it| !it.values().any(|it| it.contains("no answer")))
+    })
+}
+
+fn failed(report: &Report) -> Vec<&str> {
+    report
+        .iter()
+        .filter(|(_, it)| it.starts_with("failed"))
+        .map(|(name, _)| name.as_str())
+        .collect()
+}
+
+fn contents(folder: &Path) -> Vec<(Hash, String)> {
+    names(folder)
+        .into_iter()
+        .map(|name| (Hash::of(&fs::read(folder.join(&name)).unwrap()), name))
+        .collect()
+}
+
+#[test]
+fn it_agrees_with_the_running_service_and_changes_nothing() {
+    let scene = Scene::new();
+    let data = scene.path("log");
+    let reader = LanguageModel::quoting(&[]);
+    let report =
+        doctor(&data, &["--second-reader", &reader.url, "--second-reader-provider", "Lab"]);
+    assert!(failed(&report).is_empty(), "{report:#?}");
+    assert!(report["second-reader"].starts_with("ok") && report["backups"].starts_with("warning"));
+    assert_eq!(report["database"], format!("ok: SQLite, {} entries", scene.entries()));
+    let gaps = ["browser-module", "name-model", "tesseract", "mail"]
+        .into_iter()
+        .filter(|it| !report[*it].starts_with("ok"));
+    assert_eq!(scene.get_json("/health")["gaps"], Value::from_iter(gaps));
+    attestry(&[
+        "backup",
+        "--data",
+        text(&data),
+        "--to",
+        &scene.at("b"),
+        "--keys-to",
+        &scene.at("k"),
+    ])
+    .exits(DONE);
+
+    let Scene { directory, service, .. } = scene;
+    service.stop();
+    let before = contents(directory.path());
+    assert!(doctor(&data, &[])["backups"].starts_with("ok"));
+    let mistyped = directory.path().join("lgo");
+    assert!(doctor(&mistyped, &[])["disk"].contains("holds no log"));
+    assert!(!mistyped.exists() && contents(directory.path()) == before);
+}
+
+#[test]
+fn it_names_the_store_that_is_missing() {
+    let (directory, _) = Scene::new().killed();
+    let at = |name: &str| directory.path().join(name);
+    for (missing, checks) in [
+        ("log.guard", &["guard"][..]),
+        ("log/vault", &["vault"]),
+        ("log/kek", &["key-service"]),
+        ("log/keys", &["disk"]),
+        ("log/keyring.db", &["database"]),
+        ("log/ledger.db", &["database", "guard"]),
+    ] {
+        fs::rename(at(missing), at("aside")).unwrap();
+        assert_eq!(failed(&doctor(&at("log"), &[])), checks, "{missing}");
+        fs::rename(at("aside"), at(missing)).unwrap();
+    }
+    assert_eq!(
+        failed(&doctor(&at("log"), &["--listen", "0.0.0.0:1", "--office-program", "/bin/false"])),
+        ["libreoffice", "settings"]
+    );
+}
+
+#[test]
+fn it_reads_a_postgres_database_that_a_service_has_claimed() {
+    let (folder, schema) = (tempfile::tempdir().unwrap(), Schema::create());
+    let data = folder.path().join("log");
+    let options = ["--database", &schema.url()];
+    assert!(doctor(&data, &options)["database"].ends_with(", 0 entries"));
+    let _service = Service::start_with(&data, &options);
+    let report = doctor(&data, &options);
+    assert!(failed(&report).is_empty(), "{report:#?}");
+    assert!(doctor(&data, &[])["database"].contains("specify it with --database"));
+}
+
+#[test]
+fn it_ends_although_every_dependency_is_silent() {
+    let folder = tempfile::tempdir().unwrap();
+    let silent = TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = silent.local_addr().unwrap().port();
+    let url = format!("http://127.0.0.1:{port}");
+    let settings = format!(
+        "mail = 'mail.toml'\ndatabase = 'postgres://a@127.0.0.1:{port}/a'\nvault = 's3://a/v'\nguard = 's3://a/g'\n\
+         kek = '{url}/v1/transit/keys/a'\nsecond_reader = '{url}'\nsecond_reader_provider = 'Lab'\n"
+    );
+    let config = folder.path().join("attestry.toml");
+    fs::write(&config, settings).unwrap();
+    fs::write(
+        folder.path().join("mail.toml"),
+        format!("server = '127.0.0.1'\nport = {port}\nsecurity = 'plain'\nfrom = 'a@example.org'"),
+    )
+    .unwrap();
+    install_script(folder.path(), "#!/bin/sh\n[ \"$1\" = verify ] || read -r never\n");
+    let variables = [
+        ("AWS_ENDPOINT_URL", url.as_str()),
+        ("AWS_ACCESS_KEY_ID", "a"),
+        ("AWS_SECRET_ACCESS_KEY", "a"),
+        ("ATTESTRY_KEK_TOKEN", "a"),
+        ("ATTESTRY_MODEL_DIR", text(folder.path())),
+    ];
+    let report = doctor_in(&folder.path().join("log"), &["--config", text(&config)], &variables);
+    for name in ["mail", "second-reader", "name-model"] {
+        assert_eq!(report[name], "failed: no answer within 8 seconds");
+    }
+    for name in ["database", "guard", "vault", "key-service"] {
+        assert!(failed(&report).contains(&name), "{report:#?}");
+    }
+}
