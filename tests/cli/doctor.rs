@@ -21,7 +21,7 @@ fn doctor_in(data: &Path, options: &[&str], variables: &[(&str, &str)]) -> Repor
     let mut command = program(
         &[&["--json", "doctor", "--no-browser-module", "--data", text(data)], options].concat(),
     );
-    command.envs(variables.iter().copied());
+    command.env("ATTESTRY_LISTEN", "127.0.0.1:0").envs(variables.iter().copied());
     let run = finish(command);
     let report = run.json();
     run.exits(if report["failed"] == 0 { DONE } else { REFUSED });
@@ -156,5 +156,31 @@ fn it_ends_although_every_dependency_is_silent() {
     }
     for name in ["database", "guard", "vault", "key-service"] {
         assert!(failed(&report).contains(&name), "{report:#?}");
+    }
+}
+
+#[test]
+fn it_notices_parts_of_another_log_and_prints_no_password() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = |name: &str| folder.path().join(name);
+    for name in ["own", "other"] {
+        Service::start(&at(name)).stop();
+    }
+    for (part, check) in [(".guard", "guard"), ("/keys", "database"), ("/kek", "key-service")] {
+        let [own, other] = ["own", "other"].map(|name| at(&format!("{name}{part}")));
+        fs::rename(&own, at("aside")).unwrap();
+        fs::rename(&other, &own).unwrap();
+        assert_eq!(failed(&doctor(&at("own"), &[])), [check]);
+        fs::rename(&own, &other).unwrap();
+        fs::rename(at("aside"), &own).unwrap();
+    }
+    fs::write(at("mail.toml"), "server = 'localhost'\npassword = 'hunter2'\n").unwrap();
+    for data in ["own", "new"] {
+        let report = doctor(
+            &at(data),
+            &["--origin", "my log", "--public-url", "foo", "--mail", text(&at("mail.toml"))],
+        );
+        assert_eq!(failed(&report), ["database", "mail", "settings"]);
+        assert!(report["mail"].contains("line 2") && !report["mail"].contains("hunter2"));
     }
 }

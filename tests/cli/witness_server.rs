@@ -251,6 +251,9 @@ fn a_witness_adds_an_ml_dsa_key_whose_cosignatures_every_verifier_counts() {
     });
     let browser = crate::cli::browser::Browser::start();
     browser.open(&format!("{}/verify.html", scene.url()));
+    let script = browser.text("return document.scripts[0].textContent");
+    let (body, end) = script.rsplit_once("})();").unwrap();
+    browser.load(&format!("{body} Object.assign(window, {{ parsePolicy, judgeCheckpoint, parseCheckpoint, utf8 }}); }})();{end}"));
     let judge = |note: &str| {
         let [note, policy] =
             [note, &fs::read_to_string(&strict).unwrap()].map(serde_json::Value::from);

@@ -1,6 +1,6 @@
 //! Checks an installation's stores and settings without opening them for use, so it is safe beside a running service.
 
-use std::{error::Error, path::Path, time::Duration};
+use std::{error::Error, path::Path, sync::Arc, time::Duration};
 
 use attestry_connectors::timestamp::Authority;
 use attestry_http::server::Listener;
@@ -8,14 +8,23 @@ use attestry_log::OpenError;
 use attestry_platform::{
     clock::{Clock as _, SystemClock},
     disk::Disk,
+    entropy::OsEntropy,
     keys::LogSigners,
 };
-use attestry_proof::size::TreeSize;
+use attestry_proof::{
+    log::note::{KeyKind, VerifierKey},
+    size::TreeSize,
+};
 use attestry_service::{
     installation::{self, Finding, Verdict},
     kernel::health::Dependency,
 };
-use attestry_store::{inspect, postgres::Address};
+use attestry_store::{
+    inspect::Inspector,
+    keyring::WrappedSubmissionKey,
+    postgres::{Address, Contents},
+};
+use attestry_vault::{FileKek, KeyEncryption};
 
 use crate::{
     StartError,
@@ -27,7 +36,7 @@ use crate::{
 /// With less free space, the check warns.
 const FREE_BYTES_MIN: u64 = 1 << 30;
 
-/// How long the check of the guard waits for the database, which has a check of its own.
+/// How long another store's check waits for the database, which has a check of its own.
 const DATABASE_WAIT: Duration = Duration::from_secs(4);
 
 type Checked<T = Finding> = Result<T, Box<dyn Error>>;
@@ -51,6 +60,8 @@ pub struct Stores {
     pub storage: Storage,
     pub address: Option<Address>,
     pub backends: Backends,
+    /// The value of `--origin`.
+    pub origin: Option<String>,
 }
 
 impl Stores {
@@ -63,7 +74,7 @@ impl Stores {
             ),
             Dependency::Database => (
                 self.database().await,
-                "Check --data and --database; for a lost database, see docs/operations/BACKUP.md.",
+                "Check --data, --database and --origin; for a lost database, see docs/operations/BACKUP.md.",
             ),
             Dependency::Guard => (
                 self.guard().await,
@@ -110,7 +121,9 @@ impl Stores {
                 "If you have a log already, name its directory with --data, or its settings with --config.",
             ));
         }
-        LogSigners::read(&self.storage.log_keys())?;
+        if let Err(error) = LogSigners::read(&self.storage.log_keys()) {
+            return Ok(Verdict::Failed.because(error, "Check the permissions, or restore these keys from a backup. A new key does not work."));
+        }
         self.backends.check_locations(&self.storage, true)?;
         let disk = Disk::of(data);
         if disk.is_full(0).await {
@@ -125,35 +138,70 @@ impl Stores {
         })
     }
 
-    async fn log_size(&self) -> Checked<u64> {
-        let storage = &self.storage;
-        database::check_engine(storage, self.address.as_ref())?;
+    /// A connection to PostgreSQL, or else to this SQLite file; `None` if there is no log.
+    async fn inspector(&self, file: &Path) -> Checked<Option<Inspector>> {
+        database::check_engine(&self.storage, self.address.as_ref())?;
         if let Some(address) = &self.address {
-            let (contents, size) = address.inspect().await?;
-            database::check_contents(storage, address, contents)?;
-            return Ok(size);
+            let (contents, inspector) = address.inspect().await?;
+            database::check_contents(&self.storage, address, contents)?;
+            return Ok((contents == Contents::Log).then_some(inspector));
         }
-        require_writable(&storage.ledger())?;
-        if !database::has_sqlite(storage) {
-            return Ok(0);
+        require_writable(file)?;
+        if !database::has_sqlite(&self.storage) {
+            return Ok(None);
         }
-        require_writable(&storage.keyring())?;
-        inspect::require_keyring(&storage.keyring())
-            .await
-            .map_err(|error| format!("keyring.db: {error}"))?;
-        Ok(inspect::log_size(&storage.ledger())
-            .await
-            .map_err(|error| format!("ledger.db: {error}"))?)
+        Ok(Some(
+            Inspector::of_file(file)
+                .await
+                .map_err(|error| format!("{}: {error}", file.display()))?,
+        ))
+    }
+
+    async fn wrapped_root(&self) -> Checked<Option<WrappedSubmissionKey>> {
+        let Some(mut keyring) = self.inspector(&self.storage.keyring()).await? else {
+            return Ok(None);
+        };
+        Ok(keyring.wrapped_root().await.map_err(|error| format!("the keyring: {error}"))?)
     }
 
     async fn database(&self) -> Checked {
         let name = self.address.as_ref().map_or_else(|| "SQLite".to_owned(), ToString::to_string);
-        match self.log_size().await? {
-            0 if self.has_log() => {
-                Err(format!("{name} holds no log, but the data directory belongs to one").into())
+        let Some(mut ledger) = self.inspector(&self.storage.ledger()).await? else {
+            if self.has_log() {
+                return Err(
+                    format!("{name} holds no log, but the data directory belongs to one").into()
+                );
             }
-            size => Ok(Finding::ok(format_args!("{name}, {size} entries"))),
+            if let Some(origin) = self.origin.clone() {
+                use attestry_platform::keys::{Signer as _, file::generate};
+                VerifierKey::new(&origin, KeyKind::Ed25519, generate(&OsEntropy)?.public_key())
+                    .map_err(|reason| OpenError::Origin { origin, reason })?;
+            }
+            return Ok(Finding::ok(format_args!("{name}, 0 entries")));
+        };
+        self.wrapped_root().await?;
+        let current = ledger.geneses().await?.pop().ok_or(OpenError::NoGenesis)?;
+        let found = current.origin.as_str().to_owned();
+        if let Some(required) = self.origin.clone().filter(|it| *it != found) {
+            return Err(StartError::OtherOrigin { found, required }.into());
         }
+        // The check of the disk reports keys that cannot be read.
+        if let Ok(signers) = LogSigners::read(&self.storage.log_keys()) {
+            for (which, signer, named) in [
+                (
+                    "note",
+                    &signers.note,
+                    *VerifierKey::parse(current.note_vkey.as_str())?.public_key(),
+                ),
+                ("receipt", &signers.receipt, current.receipt_key.public_key.0),
+                ("service", &signers.service, current.service_key.public_key.0),
+            ] {
+                if signer.public_key() != named {
+                    return Err(OpenError::OtherKey { which }.into());
+                }
+            }
+        }
+        Ok(Finding::ok(format_args!("{name}, {} entries", ledger.log_size().await?)))
     }
 
     async fn guard(&self) -> Checked {
@@ -172,12 +220,21 @@ impl Stores {
             }
             return Ok(Finding::ok(format_args!("{place}, not used yet")));
         };
-        let Ok(Ok(size)) = tokio::time::timeout(DATABASE_WAIT, self.log_size()).await else {
-            let detail = format!("{place} could not be compared with the database");
-            return Ok(Verdict::Warning.because(detail, "Repair the database, and check again."));
+        let Ok(Ok(ledger)) =
+            tokio::time::timeout(DATABASE_WAIT, self.inspector(&self.storage.ledger())).await
+        else {
+            return Ok(not_compared(place));
         };
-        if size < head.size.0 {
-            return Err(OpenError::Rollback { remembered: head.size, found: TreeSize(size) }.into());
+        let mut ledger =
+            ledger.ok_or(OpenError::Rollback { remembered: head.size, found: TreeSize(0) })?;
+        let first = ledger.geneses().await?.into_iter().next().ok_or(OpenError::NoGenesis)?;
+        self.backends.remembered(&self.storage, Some(first.origin.as_str()))?;
+        let found = ledger.log_size().await?;
+        if found < head.size {
+            return Err(OpenError::Rollback { remembered: head.size, found }.into());
+        }
+        if ledger.root_at(head.size).await? != Some(head.root) {
+            return Err(OpenError::Fork { size: head.size }.into());
         }
         if self.backends.guard.is_none() && is_on_same_disk(&self.storage.guard, &self.storage.data)
         {
@@ -211,8 +268,33 @@ impl Stores {
                 return Err(format!("{kek} holds no root key").into());
             }
         }
+        // An erasure may replace the root key between the two reads.
+        match self.unwrap_root(&kek).await {
+            Ok(finding) => Ok(finding),
+            Err(_) => self.unwrap_root(&kek).await,
+        }
+    }
+
+    async fn unwrap_root(&self, kek: &Kek) -> Checked {
+        let Ok(Ok(root)) = tokio::time::timeout(DATABASE_WAIT, self.wrapped_root()).await else {
+            return Ok(not_compared(kek));
+        };
+        if let Some(root) = root {
+            let keys: Arc<dyn KeyEncryption> = match kek {
+                Kek::Directory(folder) => Arc::new(FileKek::inspect(folder, Arc::new(OsEntropy))?),
+                Kek::Transit(_) => kek.open()?,
+            };
+            keys.unwrap_key(root.epoch, root.subject.as_bytes(), &root.wrapped).await?;
+        }
         Ok(Finding::ok(kek))
     }
+}
+
+fn not_compared(store: impl std::fmt::Display) -> Finding {
+    Verdict::Warning.because(
+        format_args!("{store} could not be compared with the database"),
+        "Repair the database, and check again.",
+    )
 }
 
 /// Checks that this user can read and write the path, or create it.

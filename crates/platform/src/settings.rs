@@ -44,7 +44,18 @@ pub enum SettingsFault {
 /// [`SettingsFault::Unreadable`], [`SettingsFault::Malformed`].
 pub fn read<T: DeserializeOwned>(path: &Path) -> Result<T, SettingsFault> {
     let malformed = |source| SettingsFault::Malformed { path: path.into(), source };
-    toml::from_str(&text(path)?).map_err(|source| malformed(Box::new(source)))
+    let text = text(path)?;
+    toml::from_str(&text).map_err(|source| malformed(Box::new(without_excerpt(&source, &text))))
+}
+
+/// The error with a line number in place of the line, which may hold a password.
+fn without_excerpt(error: &toml::de::Error, text: &str) -> toml::de::Error {
+    let line = 1 + text
+        .bytes()
+        .take(error.span().map_or(0, |it| it.start))
+        .filter(|byte| *byte == b'\n')
+        .count();
+    serde::de::Error::custom(format_args!("TOML parse error at line {line}: {}", error.message()))
 }
 
 /// Reads a secret from a file of its own: without a byte order mark or the end of its line, and not empty.
@@ -86,6 +97,11 @@ pub fn filled(path: &Path, what: &'static str, value: &str) -> Result<(), Settin
 }
 
 fn text(path: &Path) -> Result<String, SettingsFault> {
-    std::fs::read_to_string(path)
-        .map_err(|source| SettingsFault::Unreadable { path: path.into(), source })
+    String::from_utf8(bytes(path)?).map_err(|_| {
+        let source = io::Error::new(
+            io::ErrorKind::InvalidData,
+            "it is not valid UTF-8; save it with that encoding",
+        );
+        SettingsFault::Unreadable { path: path.into(), source }
+    })
 }

@@ -340,7 +340,7 @@ pub enum ServiceError {
     /// The groups that a provider vouches for give nothing here.
     #[error(
         "none of your groups at the identity provider grants a role here{}; ask to be added to a \
-         group that does, then sign in again",
+         group that does, then sign in again; to withdraw work of your own, sign in with your key",
         program.as_ref().map(|name| format!(" in the program {name:?}")).unwrap_or_default()
     )]
     NothingGranted {
@@ -350,7 +350,8 @@ pub enum ServiceError {
     /// The key may do more than the groups give.
     #[error(
         "your key in the program {program:?} has the roles {roles}, but your groups at the \
-         identity provider do not grant all of them; sign in with the key instead"
+         identity provider do not grant all of them; ask for the missing group, or sign in with \
+         the key to see whether it is suspended"
     )]
     RolesNotGranted {
         /// In which program.
@@ -377,8 +378,8 @@ pub enum ServiceError {
     },
     /// The identity is linked to another person than the one signed in.
     #[error(
-        "this identity is linked to a different member than the key you are signed in with; sign \
-         out first"
+        "this account at the identity provider and the key you are signed in with belong to \
+         different people; sign out first"
     )]
     IdentityTaken,
     /// Somebody is known under the address, and it is not shown that they are the same.

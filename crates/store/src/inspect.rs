@@ -2,39 +2,100 @@
 
 use std::path::{Path, PathBuf};
 
-use sqlx::{Connection as _, SqliteConnection, sqlite::SqliteConnectOptions};
+use attestry_proof::{
+    cose::ContentType,
+    hash::Hash,
+    payload::{Payload, genesis::Genesis},
+    size::TreeSize,
+};
+use sqlx::{Connection as _, PgConnection, SqliteConnection, sqlite::SqliteConnectOptions};
 
-use crate::ledger::StoreError;
+use crate::{
+    keyring::{Epoch, WrappedSubmissionKey, tree::ROOT_ID},
+    ledger::StoreError,
+};
 
-pub(crate) const LOG_SIZE: &str = "SELECT coalesce(max(size), 0) FROM batches";
+/// A connection to a ledger, a keyring, or a PostgreSQL database that holds both.
+pub enum Inspector {
+    Sqlite(SqliteConnection),
+    Postgres(PgConnection),
+}
 
-async fn number_in(file: &Path, query: &'static str) -> Result<u64, StoreError> {
-    let has_companion = |suffix: &str| {
-        let mut name = file.as_os_str().to_owned();
-        name.push(suffix);
-        PathBuf::from(name).exists()
+macro_rules! rows {
+    ($inspector:expr, $query:expr) => {
+        match $inspector {
+            Inspector::Sqlite(connection) => $query.fetch_all(&mut *connection).await,
+            Inspector::Postgres(connection) => $query.fetch_all(&mut *connection).await,
+        }
     };
-    // Even a read-only connection would create the write-ahead log of a closed database.
-    let options = SqliteConnectOptions::new()
-        .filename(file)
-        .read_only(true)
-        .immutable(!has_companion("-wal"));
-    let mut connection = SqliteConnection::connect_with(&options).await?;
-    let number: i64 = sqlx::query_scalar(query).fetch_one(&mut connection).await?;
-    connection.close().await?;
-    Ok(number.unsigned_abs())
 }
 
-/// The number of entries in a SQLite ledger.
-///
-/// # Errors
-/// The file is missing, or is not a ledger.
-pub async fn log_size(ledger: &Path) -> Result<u64, StoreError> {
-    number_in(ledger, LOG_SIZE).await
-}
+impl Inspector {
+    pub async fn of_file(file: &Path) -> Result<Self, StoreError> {
+        let mut wal = file.as_os_str().to_owned();
+        wal.push("-wal");
+        // Even a read-only connection would create the write-ahead log of a closed database.
+        let options = SqliteConnectOptions::new()
+            .filename(file)
+            .read_only(true)
+            .immutable(!PathBuf::from(wal).exists());
+        Ok(Self::Sqlite(SqliteConnection::connect_with(&options).await?))
+    }
 
-/// # Errors
-/// The file is missing, or is not a keyring.
-pub async fn require_keyring(keyring: &Path) -> Result<(), StoreError> {
-    number_in(keyring, "SELECT EXISTS (SELECT 1 FROM submission_keys)").await.map(drop)
+    pub async fn log_size(&mut self) -> Result<TreeSize, StoreError> {
+        let sizes: Vec<i64> =
+            rows!(self, sqlx::query_scalar("SELECT coalesce(max(size), 0) FROM batches"))?;
+        Ok(TreeSize(sizes.first().map_or(0, |size| size.unsigned_abs())))
+    }
+
+    /// The log's root hash at this size, if a batch ended there.
+    pub async fn root_at(&mut self, size: TreeSize) -> Result<Option<Hash>, StoreError> {
+        let roots: Vec<Vec<u8>> = rows!(
+            self,
+            sqlx::query_scalar("SELECT root FROM batches WHERE size = $1")
+                .bind(size.0.cast_signed())
+        )?;
+        Ok(roots.first().and_then(|root| Hash::from_slice(root)))
+    }
+
+    /// The log's first origin and keys, followed by those of each succession.
+    pub async fn geneses(&mut self) -> Result<Vec<Genesis>, StoreError> {
+        const FIRST: &str = "SELECT leaf_index, body FROM payloads WHERE leaf_index = 0";
+        // A succession is about the service key that was current before it.
+        const NEXT: &str = "SELECT leaf_index, body FROM entries JOIN payloads USING (leaf_index)
+            WHERE subject = $1 AND leaf_index > $2 AND content_type = $3 ORDER BY leaf_index LIMIT 1";
+        let mut found = Vec::new();
+        let mut next: Vec<(i64, Vec<u8>)> = rows!(self, sqlx::query_as(FIRST))?;
+        while let Some((index, bytes)) = next.pop() {
+            let Ok(Payload::Genesis(genesis)) = Payload::parse(&bytes, false) else {
+                return Err(StoreError::Corrupt { what: "genesis", place: index.unsigned_abs() });
+            };
+            let key = genesis.body().service_key.thumbprint.0.0;
+            next = rows!(
+                self,
+                sqlx::query_as(NEXT)
+                    .bind(key.0.to_vec())
+                    .bind(index)
+                    .bind(ContentType::Genesis.as_str())
+            )?;
+            found.push(genesis.body().clone());
+        }
+        Ok(found)
+    }
+
+    /// The root of the keyring's tree. A keyring of the first release has none.
+    pub async fn wrapped_root(&mut self) -> Result<Option<WrappedSubmissionKey>, StoreError> {
+        let _is_keyring: Vec<bool> =
+            rows!(self, sqlx::query_scalar("SELECT EXISTS (SELECT 1 FROM submission_keys)"))?;
+        let mut roots: Vec<(i64, Vec<u8>)> =
+            rows!(self, sqlx::query_as("SELECT epoch, wrapped FROM key_nodes WHERE level = 2"))
+                .unwrap_or_default();
+        Ok(roots.pop().and_then(|(epoch, wrapped)| {
+            Some(WrappedSubmissionKey {
+                subject: ROOT_ID,
+                epoch: Epoch(epoch.try_into().ok()?),
+                wrapped,
+            })
+        }))
+    }
 }

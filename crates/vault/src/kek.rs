@@ -154,9 +154,22 @@ impl FileKek {
         #[cfg(unix)]
         builder.mode(DIRECTORY_MODE);
         builder.recursive(true).create(dir).map_err(at(dir))?;
+        Self::read(dir, entropy, Leftovers::Remove)
+    }
+
+    /// As [`Self::open`], but creates and removes nothing.
+    ///
+    /// # Errors
+    /// As [`Self::open`].
+    #[doc(hidden)]
+    pub fn inspect(dir: &Path, entropy: Arc<dyn Entropy>) -> Result<Self, KekError> {
+        Self::read(dir, entropy, Leftovers::Keep)
+    }
+
+    fn read(dir: &Path, entropy: Arc<dyn Entropy>, leftovers: Leftovers) -> Result<Self, KekError> {
         // Whoever may write here could put another key in place, or take one away.
         check_mode(dir, &fs::metadata(dir).map_err(at(dir))?, 0o022, 0o755)?;
-        let keys = read_directory(dir, Leftovers::Remove)?;
+        let keys = read_directory(dir, leftovers)?;
         let dir = dir.to_path_buf();
         Ok(Self { inner: Arc::new(Inner { dir, entropy, keys: RwLock::new(keys) }) })
     }

@@ -31,7 +31,7 @@ async fn holds_withdrawals_and_recalls_work_while_everyone_involved_is_suspended
     Box::pin(world.place_hold(
         PILOT,
         (Scope::Program, HoldScope::Program, Default::default()),
-        true,
+        false,
     ))
     .await;
 

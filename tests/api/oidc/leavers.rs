@@ -107,7 +107,7 @@ async fn a_suspended_key_can_only_look_after_its_own_work() {
     server.get("/api/v1/submissions").by(&elsewhere).send().await.status(200);
     let browser = sessions::sign_in(&server, &leaver).await;
     let page =
-        browser.get(&server, &format!("/submissions/{}/withdraw", own.id)).send().await.status(200);
+        browser.get(&server, format!("/submissions/{}/withdraw", own.id)).send().await.status(200);
     assert!(String::from_utf8_lossy(&page.body).contains("Your key is suspended"));
     let payload =
         withdrawal(server.service.policies().clauses(), own.id, Scope::Everything).to_bytes();
@@ -239,4 +239,60 @@ async fn a_restore_keeps_suspensions_and_the_requirement_and_an_erasure_removes_
         .status(204);
     assert!(!is_stored().await);
     fsck(server).await;
+}
+
+#[tokio::test]
+async fn one_account_answers_for_a_persons_keys_in_every_program_and_no_other_account_does() {
+    let server = start().await;
+    let both = BTreeMap::from(
+        ["pilot", "main"].map(|it| (it.to_owned(), Roles::new(vec![Role::Reviewer]))),
+    );
+    server.service.set_managed_roles(both.clone());
+    let first = server.person_in("main", &["reviewer"], "leo@example.org").await;
+    let second = server.person(&["reviewer"], "leo@example.org").await;
+    let sign_in = async |account: &str, with: &Member, granted: &BTreeMap<String, Roles>| {
+        let email = Some(format!("{account}@example.org"));
+        let identity = ProviderIdentity {
+            issuer: "https://id.example".into(),
+            subject: account.into(),
+            email,
+            name: None,
+        };
+        let known = server.service.key(with.thumbprint()).await.unwrap().person;
+        server.service.sign_in(&identity, granted, None, known).await.is_ok()
+    };
+    let list = async |member: &Member| server.get("/api/v1/submissions").by(member).send().await;
+    assert!(!sign_in("leo", &first, &BTreeMap::new()).await);
+    assert!(!sign_in("bob", &first, &both).await);
+    list(&first).await.refused(SUSPENDED);
+    assert!(sign_in("leo", &first, &both).await);
+    list(&second).await.refused(SUSPENDED);
+    require(&server, &server.admin, json!(8)).await.status(200);
+    assert!(sign_in("leo", &second, &both).await);
+    clock::wait(&server, 8 * 3600);
+    assert!(!sign_in("bob", &second, &both).await);
+    list(&second).await.refused(OVERDUE);
+    assert!(sign_in("leo", &first, &both).await);
+    list(&second).await.status(200);
+    fsck(server).await;
+}
+
+#[tokio::test]
+async fn an_officer_signs_a_dual_control_request_again_after_a_suspension() {
+    use crate::api::{accounts::mail, governance::sign};
+    let server = start().await;
+    let admin = server.person(&["admin"], "admin@example.org").await;
+    let officer = server.person(&["legal"], "officer@example.org").await;
+    let _post = mail(&server).await;
+    let request = server.post("/api/v1/dual-control").by(&admin).send().await.status(202).json();
+    sign(&server, &admin, &request).await.status(200);
+    sign_in(&server, &admin, &[]).await;
+    sign_in(&server, &admin, &[Role::Admin]).await;
+    for (signer, is_carried_out) in [(&officer, false), (&admin, true)] {
+        sign(&server, signer, &request).await.status(200);
+        assert_eq!(
+            server.service.dual_control_since("pilot").await.unwrap().is_some(),
+            is_carried_out
+        );
+    }
 }

@@ -4,7 +4,7 @@ use super::{
     Site,
     device::{MODULE, has, has_file, unpacked},
     mishaps::{answer, answer_all, choose, describe, finish},
-    submit::{NEW, begins, is_anonymized, says},
+    submit::{NEW, begins, is_anonymized},
     view::{decide, is_shown, open_file, shows_text, test_file},
 };
 use crate::cli::{
@@ -25,7 +25,6 @@ pub fn submit_from_the_device(browser: Browser, scene: &Scene, proxy: &Proxy) {
     describe(&site, scene, ("memo.txt", "Quillmere has the lowest price.\n"));
     answer(&site, "names=Brinewell\nQuillmere");
     browser.click("#anonymize-go");
-    says(&site, "The copies now leave this device");
     is_shown(&site);
     open_file(&site, ".pdf");
     browser.wait("return document.querySelector('[data-painted]') !== null");

@@ -22,6 +22,7 @@ pub mod programs;
 #[doc(hidden)]
 pub mod progress;
 mod provenance;
+mod provider_links;
 pub(crate) mod quotas;
 pub(crate) mod replace;
 pub mod revoke;

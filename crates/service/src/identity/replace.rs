@@ -237,7 +237,9 @@ impl IdentityService {
             if approval.replacement == replacement && Some(approval.index) > ended {
                 officers.retain(|(known, _)| known.key.thumbprint() != approval.officer);
                 let officer = self.kernel.key(approval.officer).await?;
-                officers.push((officer, approval.index));
+                if !self.kernel.restrictions.is_suspended(&officer) {
+                    officers.push((officer, approval.index));
+                }
             }
         }
         let requests = self.open_recoveries().await?;

@@ -76,19 +76,18 @@ impl IdentityService {
         program: Option<&str>,
         known: Option<Uuid>,
     ) -> Result<SignedIn, ServiceError> {
-        let person = self.identified(identity, known).await?;
-        if let Some(person) = person {
-            self.learn_address(person, identity).await?;
+        let people = Box::pin(self.linked_people(identity, known)).await?;
+        let person = people.first().copied();
+        let mut keys = Vec::new();
+        for linked in &people {
+            self.learn_address(*linked, identity).await?;
+            keys.extend(self.kernel.ledger.people().keys_of(*linked).await?);
         }
-        let keys = match person {
-            Some(person) => self.kernel.ledger.people().keys_of(person).await?,
-            None => Vec::new(),
-        };
-        let keys: Vec<KeyRecord> = keys.into_iter().filter(|key| key.revoked.is_none()).collect();
+        keys.retain(|key| key.revoked.is_none());
+        // The last key is preferred, and a member who has just used a key stays with it.
+        keys.sort_by_key(|key| known.is_some() && key.person == known);
         let keys = self.revoke_outdated_placeholders(keys, granted).await?;
-        if let Some(person) = person {
-            Box::pin(self.apply_sign_in(person, &keys, granted)).await?;
-        }
+        Box::pin(self.apply_sign_in(identity, &people, &keys, granted)).await?;
         for key in keys.iter().filter(|key| !is_covered(key, granted)) {
             // Whoever left a group does not stay on an older sign-in either.
             let thumbprint = key.key.thumbprint();
@@ -137,26 +136,6 @@ impl IdentityService {
         match key.person {
             Some(person) => Ok(Some(person)),
             None => Ok(self.kernel.ledger.people().holder(key.key.thumbprint()).await?),
-        }
-    }
-
-    /// Whose identity it is; `None` if that is not known yet.
-    async fn identified(
-        &self,
-        identity: &ProviderIdentity,
-        known: Option<Uuid>,
-    ) -> Result<Option<Uuid>, ServiceError> {
-        let fingerprint = self.identity_fingerprint(&identity.issuer, &identity.subject).await?;
-        let sessions = self.kernel.ledger.sessions();
-        let found = sessions.identity(self.alias(fingerprint).await?).await?;
-        let Some(known) = known else { return Ok(found) };
-        let person = match found {
-            Some(person) => person,
-            None => sessions.link_identity(self.claim(fingerprint, known).await?, known).await?,
-        };
-        match person == known {
-            true => Ok(Some(person)),
-            false => Err(ServiceError::IdentityTaken),
         }
     }
 

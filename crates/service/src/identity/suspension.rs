@@ -12,7 +12,7 @@ use attestry_proof::{
 use attestry_store::ledger::{KeyRecord, Role, Roles};
 use uuid::Uuid;
 
-use super::IdentityService;
+use super::{IdentityService, sign_in::ProviderIdentity};
 use crate::{
     Service, ServiceError,
     kernel::{
@@ -57,9 +57,11 @@ impl Service {
 
 impl IdentityService {
     /// Suspends each of a person's keys that has a role which the provider manages and did not grant, and reinstates the others.
+    /// A key that is not linked to the account, but has its verified address, can only be suspended.
     pub(super) async fn apply_sign_in(
         &self,
-        person: Uuid,
+        identity: &ProviderIdentity,
+        people: &[Uuid],
         keys: &[KeyRecord],
         granted: &BTreeMap<String, Roles>,
     ) -> Result<(), ServiceError> {
@@ -67,7 +69,13 @@ impl IdentityService {
         let _changing = restrictions.changing.lock().await;
         self.kernel.read_restrictions().await?;
         let mut changes = Vec::new();
-        for record in keys {
+        let mut unlinked = match &identity.email {
+            Some(email) => self.keys_of_address(email).await?,
+            None => Vec::new(),
+        };
+        unlinked
+            .retain(|it| it.revoked.is_none() && keys.iter().all(|linked| linked.key != it.key));
+        for record in keys.iter().chain(&unlinked) {
             let key = KeyId(record.key.thumbprint());
             let mut missing_roles = restrictions.managed_roles(&record.program);
             missing_roles.retain(|role| record.roles.contains(*role));
@@ -76,8 +84,11 @@ impl IdentityService {
             missing_roles
                 .retain(|role| granted.get(&record.program).is_none_or(|it| !it.contains(*role)));
             match (restrictions.is_suspended(record), missing_roles.is_empty()) {
-                (false, false) => changes.push(AccessChange::KeySuspended { key, missing_roles }),
-                (true, true) if is_managed => {
+                (false, false) => {
+                    self.void_approvals(record).await?;
+                    changes.push(AccessChange::KeySuspended { key, missing_roles });
+                }
+                (true, true) if is_managed && keys.contains(record) => {
                     // Also the lost key that it replaces, whose suspension would otherwise return after a rotation.
                     let suspended = [key.0]
                         .into_iter()
@@ -90,8 +101,25 @@ impl IdentityService {
             }
         }
         self.change_access(changes).await?;
-        self.cancel_outdated_invitations(person, granted).await?;
-        self.record_sign_in(person, granted).await
+        for person in people {
+            self.cancel_outdated_invitations(*person, granted).await?;
+            self.record_sign_in(*person, granted).await?;
+        }
+        Ok(())
+    }
+
+    /// Overwrites the key's signatures on open dual-control requests with zeros. Only signing carries a request out, so a
+    /// signature that counted again after a reinstatement would leave it approved and not done.
+    async fn void_approvals(&self, key: &KeyRecord) -> Result<(), ServiceError> {
+        let Some(store) = self.kernel.ledger.governance() else { return Ok(()) };
+        for request in self.requests(&key.program).await? {
+            for (signer, signature) in store.signatures(request.id).await? {
+                if signer == key.key.thumbprint() {
+                    store.add_signature(request.id, signer, &"A".repeat(signature.len())).await?;
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Cancels the invitations from earlier sign-ins whose roles are no longer granted, since they would enroll a new key.

@@ -154,7 +154,11 @@ impl Kernel {
         let resource = match thing {
             Thing::Log => ResourceFacts::Log { public_entries: self.public_entries },
             Thing::Program(name) => ResourceFacts::Program(name),
-            Thing::Key(key) => ResourceFacts::Member(member(key, target_id)),
+            Thing::Key(key) => {
+                // The rules refuse two different descriptions of one key.
+                let own = caller.filter(|it| it.key == key.key && it.roles != key.roles);
+                ResourceFacts::Member(member(own.unwrap_or(key), target_id))
+            }
             Thing::Submission(record, owner) => ResourceFacts::Submission(SubmissionFacts {
                 id: record.id.as_hyphenated().encode_lower(submission_id),
                 owner: key_id(record.owner),

@@ -32,7 +32,11 @@ impl ReleasesService {
             let active = keys
                 .iter()
                 .filter(|key| key.revoked.is_none() && key.roles.contains(MemberRole::Consumer));
-            people.extend(active.filter_map(|key| key.person));
+            people.extend(
+                active
+                    .filter(|key| !self.kernel.restrictions.is_suspended(key))
+                    .filter_map(|key| key.person),
+            );
         }
     }
 

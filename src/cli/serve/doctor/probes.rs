@@ -1,6 +1,6 @@
 //! What each check of `attestry doctor` does. None of them writes to a store or sends a message.
 
-use std::{error::Error, path::Path, time::Duration};
+use std::{error::Error, io::ErrorKind, net::TcpListener, path::Path, time::Duration};
 
 use attestry_app::inspect::{Stores, check_settings};
 use attestry_connectors::{
@@ -84,11 +84,8 @@ impl Check {
     /// An error is a setting that `serve` would refuse.
     async fn probe(self, arguments: &Arguments) -> Checked {
         Ok(match self {
-            Self::Settings => {
-                check_settings(&arguments.identity(), &arguments.listen()?).await?;
-                Finding::ok("the options and the files that they name can be read")
-            }
-            Self::BrowserModule if arguments.no_browser_module => Verdict::Warning.because(
+            Self::Settings => settings(arguments).await?,
+Self::BrowserModule if arguments.no_browser_module => Verdict::Warning.because(
                 "turned off, so contractors must upload their originals to anonymize them in the browser",
                 "Remove --no-browser-module.",
             ),
@@ -108,9 +105,35 @@ impl Check {
     }
 }
 
+async fn settings(arguments: &Arguments) -> Checked {
+    check_settings(&arguments.identity(), &arguments.listen()?).await?;
+    let is_web_url = |text: &str| {
+        reqwest::Url::parse(text).is_ok_and(|url| matches!(url.scheme(), "http" | "https"))
+    };
+    if !arguments.public_url.as_deref().is_none_or(is_web_url) {
+        return Ok(Verdict::Failed.because(
+            "--public-url is not a URL, so no link would work",
+            "Begin it with https://.",
+        ));
+    }
+    let address = arguments.listen;
+    match TcpListener::bind(address) {
+        Ok(_) => Ok(Finding::ok(format_args!("they can be read, and {address} is free"))),
+        Err(error) if error.kind() == ErrorKind::AddrInUse => Ok(Finding::ok(format_args!(
+            "they can be read; {address} is in use, which is right only if the service is running"
+        ))),
+        Err(error) => Err(format!("cannot listen on {address}: {error}").into()),
+    }
+}
+
 fn stores(arguments: &Arguments) -> Result<Stores, Box<dyn Error>> {
     let named = &arguments.storage;
-    Ok(Stores { storage: named.storage(), address: named.address()?, backends: named.backends()? })
+    Ok(Stores {
+        storage: named.storage(),
+        address: named.address()?,
+        backends: named.backends()?,
+        origin: arguments.origin.clone(),
+    })
 }
 
 fn office(program: Option<&Path>) -> Checked {

@@ -176,7 +176,7 @@ impl LegalService {
         if !is_decided || record.concerned.is_none() || !self.needs_second_officer(record)? {
             return Ok(false);
         }
-        let approvals = self.kernel.ledger.legal().approvals_in(record.id).await?;
+        let approvals = self.counted_approvals(record.id, record.step_leaf).await?;
         Ok(approvals.iter().all(|approval| approval.approves != record.step_leaf))
     }
 

@@ -413,6 +413,24 @@ impl LegalService {
         Ok(self.kernel.records_of(&ids).await?.iter().any(|it| it.ordered))
     }
 
+    /// A case's approvals, without those of its current step whose key has since been revoked or suspended.
+    pub(super) async fn counted_approvals(
+        &self,
+        case: uuid::Uuid,
+        step_leaf: attestry_proof::hash::Hash,
+    ) -> Result<Vec<attestry_store::legal::CaseApprovalRecord>, ServiceError> {
+        let mut counted = Vec::new();
+        for approval in self.kernel.ledger.legal().approvals_in(case).await? {
+            let officer = self.kernel.key(approval.officer).await?;
+            let may_approve =
+                officer.revoked.is_none() && !self.kernel.restrictions.is_suspended(&officer);
+            if may_approve || approval.approves != step_leaf {
+                counted.push(approval);
+            }
+        }
+        Ok(counted)
+    }
+
     /// Whether another officer, who is known to be another person, agreed to the decision that the
     /// case rests on; about the list that it was about.
     async fn second_officer(
@@ -422,15 +440,11 @@ impl LegalService {
     ) -> Result<bool, ServiceError> {
         let decided_by = Thumbprint(self.kernel.entry(record.step).await?.issuer);
         let Ok(decider) = self.kernel.key(decided_by).await else { return Ok(false) };
-        let approvals = self.kernel.ledger.legal().approvals_in(record.id).await?;
+        let approvals = self.counted_approvals(record.id, record.step_leaf).await?;
         for approval in approvals.iter().filter(|it| it.approves == record.step_leaf) {
             let officer = self.kernel.key(approval.officer).await?;
             let other = self.kernel.are_two_people(&officer, &decider).await?;
-            if same_list
-                && other
-                && officer.revoked.is_none()
-                && !self.kernel.restrictions.is_suspended(&officer)
-            {
+            if same_list && other {
                 return Ok(true);
             }
         }

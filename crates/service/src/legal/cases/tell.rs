@@ -200,7 +200,7 @@ impl LegalService {
             history: self.kernel.ledger.legal().case_history(case).await?,
             clocks: self.clocks_of(&record).await?,
             next: self.next_states(&record)?,
-            approvals: self.kernel.ledger.legal().approvals_in(case).await?,
+            approvals: self.counted_approvals(case, record.step_leaf).await?,
             erasures: self.kernel.ledger.legal().erasures_of(case).await?,
             recipients: (
                 self.recipients_told(case).await?,
