@@ -215,8 +215,11 @@ impl Browser {
         self.call(Method::POST, "/goog/cdp/execute", body)
     }
 
-    /// What was logged since it was asked last: `browser` or `performance`.
+    /// What was logged since it was asked last: `browser` or `performance`. Only Chromium has these logs.
     pub fn log(&self, kind: &str) -> Vec<Value> {
+        if !self.is_chromium {
+            return Vec::new();
+        }
         let entries = self.call(Method::POST, "/se/log", json!({ "type": kind }));
         entries.as_array().unwrap().clone()
     }

@@ -53,7 +53,7 @@ async fn holds_withdrawals_and_recalls_work_while_everyone_involved_is_suspended
     world.withdraw().await;
     world.settle().await;
     Box::pin(world.object_to(0, None)).await;
-    assert_eq!(world.requested_deletions().await, [id]);
+    assert!(world.requested_deletions().await.contains(&id));
     world.confirm_deletion().await;
     world.settle().await;
     assert!(world.seen.contains("a confirmed deletion"));

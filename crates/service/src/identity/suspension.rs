@@ -57,7 +57,7 @@ impl Service {
 
 impl IdentityService {
     /// Suspends each of a person's keys that has a role which the provider manages and did not grant, and reinstates the others.
-    /// A key that is not linked to the account, but has its verified address, can only be suspended.
+    /// A staff key that is not linked to the account, but has its verified address, can only be suspended.
     pub(super) async fn apply_sign_in(
         &self,
         identity: &ProviderIdentity,
@@ -75,6 +75,8 @@ impl IdentityService {
         };
         unlinked
             .retain(|it| it.revoked.is_none() && keys.iter().all(|linked| linked.key != it.key));
+        // Contractors and consumers are often invited without a group, and could never be reinstated.
+        unlinked.retain(|it| it.roles.as_slice().iter().copied().any(is_staff_role));
         for record in keys.iter().chain(&unlinked) {
             let key = KeyId(record.key.thumbprint());
             let mut missing_roles = restrictions.managed_roles(&record.program);
