@@ -88,6 +88,10 @@ fn it_agrees_with_the_running_service_and_changes_nothing() {
     assert!(doctor(&data, &[])["backups"].starts_with("ok"));
     let mistyped = directory.path().join("lgo");
     assert!(doctor(&mistyped, &[])["disk"].contains("holds no log"));
+    assert!(
+        doctor(&mistyped, &["--guard", text(&directory.path().join("log.guard"))])["guard"]
+            .ends_with("holds none")
+    );
     assert!(!mistyped.exists() && contents(directory.path()) == before);
 }
 

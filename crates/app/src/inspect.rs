@@ -220,6 +220,13 @@ impl Stores {
             }
             return Ok(Finding::ok(format_args!("{place}, not used yet")));
         };
+        if !self.has_log() {
+            let detail =
+                format!("{place} belongs to a log, but {} holds none", self.storage.data.display());
+            return Ok(
+                Verdict::Failed.because(detail, "Check --data and --guard for a mistyped path.")
+            );
+        }
         let Ok(Ok(ledger)) =
             tokio::time::timeout(DATABASE_WAIT, self.inspector(&self.storage.ledger())).await
         else {

@@ -237,7 +237,7 @@ fn reached(custodian: &CustodianInfo) -> String {
     let told = match custodian.state.as_str() {
         "no-address" => "not notified: no e-mail address is known".to_owned(),
         "no-letter" => "not notified: letters.toml has no template for this".to_owned(),
-        "waiting" => "notification pending: the e-mail is queued".to_owned(),
+        "waiting" => "notification pending: the e-mail is queued, and is sent only if the service has a mail server".to_owned(),
         "not-delivered" => "not notified: the e-mail could not be delivered".to_owned(),
         "acknowledged" => {
             let index = custodian.acknowledged_index.unwrap_or_default();

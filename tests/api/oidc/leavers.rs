@@ -12,8 +12,8 @@ use crate::api::{
     replacement::replace,
     rotation, sessions,
     support::{
-        Answer, Draft, Member, Refusal, Server, Work, approval, engine, fsck, hold, new_id, review,
-        withdrawal,
+        Answer, Draft, Member, Refusal, Server, Work, approval, engine, fsck, hold,
+        hold_acknowledged, hold_telling, new_id, review, withdrawal,
     },
 };
 
@@ -139,7 +139,13 @@ async fn a_suspension_reaches_invitations_and_replacements_but_no_role_that_the_
     assert!(sign_in(&server, &new, &[Role::Reviewer]).await);
     accept_new_work(&server, &rotation::rotate(&server, &new).await).await.status(201);
 
-    for member in [&admin, &officer, &auditor] {
+    let custodian = server.person(&["legal"], "custodian@example.org").await;
+    let held = new_id();
+    server
+        .send(&hold_telling(&server, &officer, (held, HoldScope::Program), &[&custodian]), &officer)
+        .await
+        .status(201);
+    for member in [&admin, &officer, &auditor, &custodian] {
         sign_in(&server, member, &[]).await;
     }
     server.try_enroll(&Member::new(), &code).await.status(403);
@@ -150,6 +156,7 @@ async fn a_suspension_reaches_invitations_and_replacements_but_no_role_that_the_
     server.revoke(&admin, &auditor, "left-program").await.refused(SUSPENDED);
     require(&server, &admin, Value::Null).await.refused(SUSPENDED);
     server.get("/api/v1/submissions").by(&auditor).send().await.status(200);
+    server.send(&hold_acknowledged(&server, &custodian, held).await, &custodian).await.status(201);
     server.revoke(&officer, &officer, "left-program").await.status(201);
     fsck(server).await;
 }

@@ -249,7 +249,9 @@ impl RegistrationService {
             }
             (_, _, Payload::HoldAcknowledged(said)) => {
                 let judgement = self.legal.judge_hold_acknowledged(key, said.body()).await?;
-                require_capacity(key, payload).map(|()| judgement)
+                // A custodian answers in the role that they were enrolled with, even while they cannot use it.
+                let enrolled = self.kernel.key(key.key.thumbprint()).await?;
+                require_capacity(&enrolled, payload).map(|()| judgement)
             }
             (_, _, Payload::CaseStep(said)) => {
                 let judgement =

@@ -192,6 +192,7 @@ mod tests {
 
     use super::*;
     use crate::key::PublicKey;
+    use crate::log::note::VerifierKeyError;
 
     fn key(seed: u8, kind: KeyKind) -> VerifierKey {
         let public = SigningKey::from_bytes(&[seed; 32]).verifying_key();

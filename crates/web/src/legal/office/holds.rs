@@ -535,7 +535,9 @@ pub(crate) async fn answer(
         _ => {
             let note = typed.filled("note").map(|text| read("note", text)).transpose()?;
             let placed = Digest(told.placed);
-            official(&app, key, HoldAcknowledged { hold, placed, note }).await?
+            // The record of a suspended caller lacks the role in which they answer.
+            let enrolled = app.service.key(key.key.thumbprint()).await?;
+            official(&app, &enrolled, HoldAcknowledged { hold, placed, note }).await?
         }
     };
     let place = format!("/holds/{id}");
