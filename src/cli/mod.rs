@@ -108,7 +108,7 @@ struct Arguments {
 enum Command {
     /// Run the service.
     Serve(Box<serve::Arguments>),
-    /// Check an installation and its configuration, without changing anything.
+    /// Check an installation and its configuration.
     Doctor(Box<serve::Arguments>),
     /// Create, inspect, rotate and revoke keys.
     #[command(subcommand)]

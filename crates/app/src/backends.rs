@@ -29,7 +29,8 @@ pub struct Backends {
     pub(super) kek: Option<Kek>,
     pub(super) new_log_format: Option<FormatVersion>,
     pub(super) workers: attestry_worker::Settings,
-    pub(super) courier: Option<Courier>,
+    /// Boxed, because every future of a start holds this struct.
+    pub(super) courier: Option<Box<Courier>>,
     instance_credentials: bool,
 }
 
@@ -114,7 +115,7 @@ impl Backends {
     #[doc(hidden)]
     #[must_use]
     pub fn with_courier(self, courier: Option<Courier>) -> Self {
-        Self { courier, ..self }
+        Self { courier: courier.map(Box::new), ..self }
     }
 
     fn parse(&self, role: BucketRole, setting: &str, url: &str) -> Result<Bucket, RemoteError> {

@@ -116,7 +116,7 @@ pub struct Application {
     stores: Stores,
     identity: Identity,
     jobs: Runner,
-    courier: Option<Courier>,
+    courier: Option<Box<Courier>>,
     /// Held so that no second process uses the data directory.
     _lock: DirectoryLock,
 }
@@ -287,7 +287,7 @@ impl Application {
         };
         self.service.set_public_url(&base_url);
         let courier = listen.mail.clone().map(Courier::new).transpose()?;
-        let courier = courier.or(self.courier.take());
+        let courier = courier.or(self.courier.take().map(|boxed| *boxed));
         self.jobs.start(&self.service, Job::mail(courier));
         let caller = Caller::new(listen.webhooks).map_err(StartError::Webhooks)?;
         self.jobs.start(&self.service, Job::webhooks(caller));

@@ -140,7 +140,7 @@ async fn a_suspension_reaches_invitations_and_replacements_but_no_role_that_the_
     accept_new_work(&server, &rotation::rotate(&server, &new).await).await.status(201);
 
     let custodian = server.person(&["legal"], "custodian@example.org").await;
-    let held = new_id();
+    let held = uuid::Builder::from_custom_bytes(new_id().into_bytes()).into_uuid();
     server
         .send(&hold_telling(&server, &officer, (held, HoldScope::Program), &[&custodian]), &officer)
         .await
