@@ -130,17 +130,23 @@ async fn a_suspension_reaches_invitations_and_replacements_but_no_role_that_the_
     let lost = server.person(&["reviewer"], "lost@example.org").await;
     let code = invitation_by(&server, &admin).await;
     sign_in(&server, &lost, &[]).await;
-    let new = Member::new();
-    for (approver, role) in [(&officer, Role::Legal), (&admin, Role::Admin)] {
-        server.send(&approval(&server, (approver, role), &lost, &new), approver).await.status(201);
+    let mut new = lost;
+    for _ in 0..2 {
+        let lost = std::mem::replace(&mut new, Member::new());
+        for (approver, role) in [(&officer, Role::Legal), (&admin, Role::Admin)] {
+            server
+                .send(&approval(&server, (approver, role), &lost, &new), approver)
+                .await
+                .status(201);
+        }
+        replace(&server, &lost, &new, &new).await.status(201);
+        accept_new_work(&server, &new).await.refused(SUSPENDED);
     }
-    replace(&server, &lost, &new, &new).await.status(201);
-    accept_new_work(&server, &new).await.refused(SUSPENDED);
     assert!(sign_in(&server, &new, &[Role::Reviewer]).await);
     accept_new_work(&server, &rotation::rotate(&server, &new).await).await.status(201);
 
     let custodian = server.person(&["legal"], "custodian@example.org").await;
-    let held = uuid::Builder::from_custom_bytes(new_id().into_bytes()).into_uuid();
+    let held = crate::api::takedown::matter_id();
     server
         .send(&hold_telling(&server, &officer, (held, HoldScope::Program), &[&custodian]), &officer)
         .await

@@ -459,6 +459,10 @@ async fn a_hold_that_comes_during_the_search_for_copies_stops_the_erasure() {
         )
         .await
         .status(201);
+    assert!(
+        server.service.log().journal().records().unwrap().is_empty(),
+        "the hold came after the point of no return"
+    );
     erasing.await.unwrap();
     let expected = json!({ "is_running": true, "total": 1, "ordered": 1, "searched": 1, "erased": 0, "held": 1, "failed": [] });
     assert_eq!(progress(scene, case).await, expected);

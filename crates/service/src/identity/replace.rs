@@ -194,6 +194,7 @@ impl IdentityService {
                 (preconditions, effects),
             )
             .await?;
+        Box::pin(self.record_inherited_suspension(&record)).await?;
         let logged = self.kernel.append(candidate).await?;
         self.kernel.forget_key(to);
         if !logged.appended {

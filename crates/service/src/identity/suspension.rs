@@ -110,6 +110,21 @@ impl IdentityService {
         Ok(())
     }
 
+    /// Call this before replacing a key: its replacement inherits only a suspension that names this very key.
+    pub(super) async fn record_inherited_suspension(
+        &self,
+        lost: &KeyRecord,
+    ) -> Result<(), ServiceError> {
+        let restrictions = &self.kernel.restrictions;
+        let _changing = restrictions.changing.lock().await;
+        let key = KeyId(lost.key.thumbprint());
+        if !restrictions.is_suspended(lost) || restrictions.has_suspension(key.0) {
+            return Ok(());
+        }
+        self.change_access(vec![AccessChange::KeySuspended { key, missing_roles: Vec::new() }])
+            .await
+    }
+
     /// Overwrites the key's signatures on open dual-control requests with zeros. Only signing carries a request out, so a
     /// signature that counted again after a reinstatement would leave it approved and not done.
     async fn void_approvals(&self, key: &KeyRecord) -> Result<(), ServiceError> {
