@@ -514,3 +514,45 @@ async fn a_hold_checks_the_statuses_of_its_own_work_and_of_no_other() {
         server.service.ledger().releases().recalls().unwrap().status_checks(10).await.unwrap();
     assert_eq!(Vec::from_iter(left.iter().map(|(_, id)| *id)), ids[1..]);
 }
+
+/// Pauses the erasure one step later each time. On SQLite, every query is such a step.
+#[tokio::test]
+async fn a_hold_stops_the_erasure_at_every_step_between_the_search_and_the_journal() {
+    crate::api::support::stay_on_sqlite();
+    let office = Office::on(crate::api::clock::start().await).await;
+    let scene @ Scene { server, first, .. } = &office.scene;
+    let journal = server.service.log().journal();
+    let work = cleared(&office, new_id(), &[b'm'; 5000]).await;
+    scene.objected_to(&lines(&[work.id])).await;
+    for steps in 0.. {
+        let before = journal.safeguards().unwrap().len();
+        let mut erasing = Box::pin(server.service.follow_cases());
+        let mut taken = 0;
+        std::future::poll_fn(|context| {
+            assert!(erasing.as_mut().poll(context).is_pending(), "it ended first");
+            taken += usize::from(journal.safeguards().unwrap().len() > before);
+            let is_there = taken > steps || !journal.records().unwrap().is_empty();
+            if is_there { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }
+        })
+        .await;
+        if !journal.records().unwrap().is_empty() {
+            assert!(steps > 0);
+            return;
+        }
+        let id = matter_id();
+        server
+            .send(
+                &hold(server, first, id, attestry_proof::payload::hold::HoldScope::Program),
+                first,
+            )
+            .await
+            .status(201);
+        erasing.await.unwrap();
+        assert_eq!(
+            server.service.vault().not_destroyed(&[work.id]).await.unwrap(),
+            [work.id],
+            "after {steps} steps"
+        );
+        server.send(&crate::api::support::hold_release(server, first, id), first).await.status(201);
+    }
+}

@@ -73,6 +73,8 @@ pub(crate) struct Kernel {
     keys: Mutex<LruCache<Thumbprint, Arc<KeyRecord>>>,
     /// How often a key was evicted from the cache.
     keys_forgotten: AtomicU64,
+    /// Raised after this node commits a legal hold, and before it acknowledges it.
+    holds_placed: AtomicU64,
     cluster: cluster::Cluster,
     events: events::Events,
     format: format::State,
@@ -107,6 +109,7 @@ impl Kernel {
             public_entries,
             keys: Mutex::new(LruCache::new(KEYS_CACHED)),
             keys_forgotten: AtomicU64::new(0),
+            holds_placed: AtomicU64::new(0),
             cluster: cluster::Cluster::new(),
             events: events::Events::default(),
             format: format::State::new(),

@@ -179,11 +179,16 @@ impl LegalService {
                 Box::pin(self.order_copies_in_drafts(order)).await,
             );
         }
-        if orders.iter().any(|order| !order.journalled) {
-            self.hold_matching_drafts().await?;
-        }
-        let orders = self.kernel.destroyer().not_held(orders.to_vec()).await?;
-        self.journal(&orders).await?;
+        let orders = loop {
+            let holds_seen = self.kernel.holds_placed();
+            if orders.iter().any(|order| !order.journalled) {
+                self.hold_matching_drafts().await?;
+            }
+            let free = self.kernel.destroyer().not_held(orders.to_vec()).await?;
+            if self.journal(&free, holds_seen).await? {
+                break free;
+            }
+        };
         let (mut ready, mut counts, mut unreadable) = (Vec::new(), Vec::new(), Vec::new());
         for order in orders {
             let prepared = prepared[&order.ordered];
@@ -260,8 +265,13 @@ impl LegalService {
         Ok(self.kernel.vault.note_carried_out(orders).await?)
     }
 
-    /// The journal has every order before anything is destroyed.
-    async fn journal(&self, orders: &[ErasureRecord]) -> Result<(), ServiceError> {
+    /// The journal has every order before anything is destroyed. Returns false, and writes nothing, if a hold was placed since
+    /// the orders were checked.
+    async fn journal(
+        &self,
+        orders: &[ErasureRecord],
+        holds_seen: u64,
+    ) -> Result<bool, ServiceError> {
         let (mut positions, mut records, mut released) =
             (Vec::<LeafIndex>::new(), Vec::new(), Vec::new());
         let new = Vec::from_iter(orders.iter().filter(|order| !order.journalled));
@@ -281,9 +291,14 @@ impl LegalService {
             records.extend(related);
             positions.push(ordered);
         }
+        // Nothing may be awaited between this check and the writes.
+        if self.kernel.holds_placed() != holds_seen {
+            return Ok(false);
+        }
         Safeguard::append_to(self.kernel.log.journal(), &released)?;
         self.kernel.log.journal().append(&records)?;
-        Ok(self.kernel.ledger.legal().note_journalled(&positions).await?)
+        self.kernel.ledger.legal().note_journalled(&positions).await?;
+        Ok(true)
     }
 
     /// Refuses files that were erased from this submission while the rest of it stayed.
