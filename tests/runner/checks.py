@@ -32,7 +32,7 @@ ON_POSTGRES = [
     "api::duplicates::edited_",
 ]
 # What differs on one node of several: shared sign-ins and leases.
-ON_A_NODE = ["api::sessions::a_nonce", "api::takedown::holds::", "api::oidc::leavers::"]
+ON_A_NODE = ["api::sessions::a_nonce", "api::takedown::holds::", "api::oidc::leavers::", "api::takedown::sets::a_hold_"]
 
 # The journey of each role in `--quick`.
 JOURNEYS = {

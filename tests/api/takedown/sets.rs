@@ -1,5 +1,8 @@
 //! Packs and erasures work on sets of submissions, and one that cannot be read does not stop the others.
 
+use std::{pin::Pin, time::Duration};
+
+use futures_util::FutureExt as _;
 use std::{fs, io::Cursor};
 
 use attestry_proof::{cose::Subject, size::LeafIndex};
@@ -441,7 +444,7 @@ async fn only_a_pack_for_legal_has_a_held_draft_whose_erasure_is_ordered() {
 #[tokio::test]
 async fn a_hold_that_comes_during_the_search_for_copies_stops_the_erasure() {
     let office = Office::on(crate::api::clock::start().await).await;
-    let (work, scene @ Scene { server, first, .. }) =
+    let (work, scene @ Scene { server, .. }) =
         (cleared(&office, new_id(), &[b'm'; 5000]).await, &office.scene);
     let case = scene.objected_to(&lines(&[work.id])).await;
     let safeguards = || server.service.log().journal().safeguards().unwrap().len();
@@ -452,13 +455,7 @@ async fn a_hold_that_comes_during_the_search_for_copies_stops_the_erasure() {
         _ = &mut erasing => panic!("it ended first"),
         () = std::future::poll_fn(|_| if safeguards() > before { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }) => {}
     }
-    server
-        .send(
-            &hold(server, first, matter_id(), attestry_proof::payload::hold::HoldScope::Program),
-            first,
-        )
-        .await
-        .status(201);
+    hold_program_during(scene, erasing.as_mut(), Duration::from_secs(2)).await;
     assert!(
         server.service.log().journal().records().unwrap().is_empty(),
         "the hold came after the point of no return"
@@ -515,44 +512,54 @@ async fn a_hold_checks_the_statuses_of_its_own_work_and_of_no_other() {
     assert_eq!(Vec::from_iter(left.iter().map(|(_, id)| *id)), ids[1..]);
 }
 
-/// Pauses the erasure one step later each time. On SQLite, every query is such a step.
+/// Places a hold while an erasure takes one step per `pace`. If it stood still, it might keep a connection that the hold needs.
+async fn hold_program_during(
+    scene: &Scene,
+    mut erasing: Pin<&mut impl Future>,
+    pace: Duration,
+) -> Uuid {
+    let (Scene { server, first, .. }, id) = (scene, matter_id());
+    let statement = hold(server, first, id, attestry_proof::payload::hold::HoldScope::Program);
+    let mut sent = Box::pin(server.send(&statement, first));
+    loop {
+        if let Ok(answer) = tokio::time::timeout(pace, &mut sent).await {
+            answer.status(201);
+            return id;
+        }
+        let _ = erasing.as_mut().now_or_never();
+    }
+}
+
+/// Each round lets the erasure get further before the hold comes, until the hold comes too late.
 #[tokio::test]
-async fn a_hold_stops_the_erasure_at_every_step_between_the_search_and_the_journal() {
-    crate::api::support::stay_on_sqlite();
+async fn a_hold_that_is_acknowledged_before_the_journal_has_the_order_stops_the_erasure() {
     let office = Office::on(crate::api::clock::start().await).await;
     let scene @ Scene { server, first, .. } = &office.scene;
-    let journal = server.service.log().journal();
+    let is_journaled = || !server.service.log().journal().records().unwrap().is_empty();
     let work = cleared(&office, new_id(), &[b'm'; 5000]).await;
     scene.objected_to(&lines(&[work.id])).await;
-    for steps in 0.. {
-        let before = journal.safeguards().unwrap().len();
-        let mut erasing = Box::pin(server.service.follow_cases());
+    for steps in (0..).step_by(3) {
+        let mut erasing = Box::pin(futures_util::future::maybe_done(server.service.follow_cases()));
         let mut taken = 0;
         std::future::poll_fn(|context| {
-            assert!(erasing.as_mut().poll(context).is_pending(), "it ended first");
-            taken += usize::from(journal.safeguards().unwrap().len() > before);
-            let is_there = taken > steps || !journal.records().unwrap().is_empty();
-            if is_there { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }
+            taken += 1;
+            if taken > steps || is_journaled() {
+                std::task::Poll::Ready(())
+            } else {
+                erasing.as_mut().poll(context)
+            }
         })
         .await;
-        if !journal.records().unwrap().is_empty() {
+        let id = hold_program_during(scene, erasing.as_mut(), Duration::from_millis(100)).await;
+        let was_in_time = !is_journaled();
+        erasing.as_mut().await;
+        erasing.as_mut().take_output().unwrap().unwrap();
+        let kept = server.service.vault().not_destroyed(&[work.id]).await.unwrap();
+        if !was_in_time {
             assert!(steps > 0);
             return;
         }
-        let id = matter_id();
-        server
-            .send(
-                &hold(server, first, id, attestry_proof::payload::hold::HoldScope::Program),
-                first,
-            )
-            .await
-            .status(201);
-        erasing.await.unwrap();
-        assert_eq!(
-            server.service.vault().not_destroyed(&[work.id]).await.unwrap(),
-            [work.id],
-            "after {steps} steps"
-        );
+        assert_eq!(kept, [work.id], "after {steps} steps");
         server.send(&crate::api::support::hold_release(server, first, id), first).await.status(201);
     }
 }

@@ -12,6 +12,7 @@ use attestry_store::{
     portal::{DraftStatus, Drafts, PortalDraft},
 };
 use attestry_vault::{Vault, VaultError};
+use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use super::{Kernel, own_ids::is_own_id};
@@ -27,6 +28,16 @@ pub(crate) struct Destroyer<'a> {
 impl Kernel {
     pub(crate) fn destroyer(&self) -> Destroyer<'_> {
         Destroyer { ledger: &*self.ledger, vault: &self.vault }
+    }
+
+    /// Runs `work` while no other legal hold is being placed on any node. Placing a hold and journaling an erasure both use
+    /// this, so each hold comes either before an erasure's last check or after its point of no return.
+    pub(crate) async fn apart_from_holds<T: Send>(
+        &self,
+        work: BoxFuture<'_, Result<T, ServiceError>>,
+    ) -> Result<T, ServiceError> {
+        let _alone = self.placing_hold.lock().await;
+        self.exclusive("holds", work).await
     }
 }
 

@@ -73,8 +73,8 @@ pub(crate) struct Kernel {
     keys: Mutex<LruCache<Thumbprint, Arc<KeyRecord>>>,
     /// How often a key was evicted from the cache.
     keys_forgotten: AtomicU64,
-    /// Raised after this node commits a legal hold, and before it acknowledges it.
-    holds_placed: AtomicU64,
+    /// See [`Self::apart_from_holds`].
+    placing_hold: tokio::sync::Mutex<()>,
     cluster: cluster::Cluster,
     events: events::Events,
     format: format::State,
@@ -109,7 +109,7 @@ impl Kernel {
             public_entries,
             keys: Mutex::new(LruCache::new(KEYS_CACHED)),
             keys_forgotten: AtomicU64::new(0),
-            holds_placed: AtomicU64::new(0),
+            placing_hold: tokio::sync::Mutex::default(),
             cluster: cluster::Cluster::new(),
             events: events::Events::default(),
             format: format::State::new(),

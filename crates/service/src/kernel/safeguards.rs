@@ -4,8 +4,6 @@
 //! A record is durable before its entry is committed, because from then on any node may acknowledge the entry. If the
 //! entry is refused, a second record says so. Payloads are encrypted as in the ledger, under keys that backups have.
 
-use std::sync::atomic::Ordering;
-
 use attestry_log::{
     LogError, Logged,
     journal::{Journal, JournalError},
@@ -165,11 +163,6 @@ impl Kernel {
         Ok(Some(record))
     }
 
-    /// While this number stays the same, a check for legal holds has missed none that this node acknowledged.
-    pub(crate) fn holds_placed(&self) -> u64 {
-        self.holds_placed.load(Ordering::SeqCst)
-    }
-
     /// Appends to the log, after journaling the entry if a restore must not undo it.
     pub(crate) async fn append(&self, candidate: Candidate) -> Result<Logged, LogError> {
         Ok(self
@@ -196,15 +189,8 @@ impl Kernel {
                 LogError::NotCommitted(error.to_string())
             })?;
         }
-        let places_hold = safeguarded
-            .iter()
-            .flat_map(|(it, _)| &it.effects)
-            .any(|it| matches!(it, Effect::PlaceHold { .. }));
         let candidates = entries.into_iter().map(|(candidate, _)| candidate).collect();
         let logged = self.log.append_all(candidates).await;
-        if places_hold {
-            self.holds_placed.fetch_add(1, Ordering::SeqCst);
-        }
         if !refusals.is_empty()
             && matches!(logged, Err(LogError::Stale(_)))
             && let Err(error) = Safeguard::append_to(self.log.journal(), &refusals)

@@ -179,16 +179,7 @@ impl LegalService {
                 Box::pin(self.order_copies_in_drafts(order)).await,
             );
         }
-        let orders = loop {
-            let holds_seen = self.kernel.holds_placed();
-            if orders.iter().any(|order| !order.journalled) {
-                self.hold_matching_drafts().await?;
-            }
-            let free = self.kernel.destroyer().not_held(orders.to_vec()).await?;
-            if self.journal(&free, holds_seen).await? {
-                break free;
-            }
-        };
+        let orders = Box::pin(self.journal_unless_held(orders)).await?;
         let (mut ready, mut counts, mut unreadable) = (Vec::new(), Vec::new(), Vec::new());
         for order in orders {
             let prepared = prepared[&order.ordered];
@@ -265,13 +256,40 @@ impl LegalService {
         Ok(self.kernel.vault.note_carried_out(orders).await?)
     }
 
-    /// The journal has every order before anything is destroyed. Returns false, and writes nothing, if a hold was placed since
-    /// the orders were checked.
-    async fn journal(
+    /// Journals the orders that no legal hold suspends, and returns them.
+    async fn journal_unless_held(
         &self,
         orders: &[ErasureRecord],
-        holds_seen: u64,
-    ) -> Result<bool, ServiceError> {
+    ) -> Result<Vec<ErasureRecord>, ServiceError> {
+        if orders.iter().all(|order| order.journalled) {
+            return Ok(orders.to_vec());
+        }
+        loop {
+            // Matching drafts can be slow, so new holds do not wait for it. It is repeated for them instead.
+            let matched = self.holds_that_match().await?;
+            self.hold_matching_drafts().await?;
+            let last_check = Box::pin(async {
+                if !self.holds_that_match().await?.is_subset(&matched) {
+                    return Ok(None);
+                }
+                let free = self.kernel.destroyer().not_held(orders.to_vec()).await?;
+                self.journal(&free).await?;
+                Ok(Some(free))
+            });
+            if let Some(free) = self.kernel.apart_from_holds(last_check).await? {
+                return Ok(free);
+            }
+        }
+    }
+
+    /// The active holds that may cover drafts without naming them.
+    async fn holds_that_match(&self) -> Result<HashSet<Uuid>, ServiceError> {
+        let Some(store) = self.kernel.ledger.legal().coverage() else { return Ok(HashSet::new()) };
+        Ok(store.listing_holds().await?.into_iter().map(|hold| hold.id).collect())
+    }
+
+    /// The journal has every order before anything is destroyed.
+    async fn journal(&self, orders: &[ErasureRecord]) -> Result<(), ServiceError> {
         let (mut positions, mut records, mut released) =
             (Vec::<LeafIndex>::new(), Vec::new(), Vec::new());
         let new = Vec::from_iter(orders.iter().filter(|order| !order.journalled));
@@ -291,14 +309,9 @@ impl LegalService {
             records.extend(related);
             positions.push(ordered);
         }
-        // Nothing may be awaited between this check and the writes.
-        if self.kernel.holds_placed() != holds_seen {
-            return Ok(false);
-        }
         Safeguard::append_to(self.kernel.log.journal(), &released)?;
         self.kernel.log.journal().append(&records)?;
-        self.kernel.ledger.legal().note_journalled(&positions).await?;
-        Ok(true)
+        Ok(self.kernel.ledger.legal().note_journalled(&positions).await?)
     }
 
     /// Refuses files that were erased from this submission while the rest of it stayed.

@@ -103,9 +103,22 @@ impl RegistrationService {
 
     /// Appends all entries or none, and hands their payloads to the search index.
     pub(super) async fn append(&self, judged: Vec<Judged>) -> Result<Vec<Logged>, LogError> {
+        let places_hold = judged
+            .iter()
+            .flat_map(|it| &it.candidate.effects)
+            .any(|it| matches!(it, Effect::PlaceHold { .. }));
         let (entries, indexed): (_, Vec<_>) =
             judged.into_iter().map(|it| ((it.candidate, it.amended), it.indexed)).unzip();
-        let logged = self.kernel.append_all(entries).await?;
+        let logged = if places_hold {
+            let appended = Box::pin(async { Ok(self.kernel.append_all(entries).await) });
+            Box::pin(self.kernel.apart_from_holds(appended)).await.map_err(|error| {
+                tracing::warn!(%error, "this node lost the database while it placed a legal hold");
+                // Like a timeout, this leaves open whether the hold was logged.
+                attestry_store::ledger::StoreError::timed_out()
+            })??
+        } else {
+            self.kernel.append_all(entries).await?
+        };
         for (entry, indexed) in logged.iter().zip(indexed) {
             if let Some((payload, bytes)) = indexed.filter(|_| entry.appended) {
                 self.intake.offer_to_index(entry.index, payload, bytes);
