@@ -170,6 +170,7 @@ fn revoke(
         );
     }
     output.line("  if this was a reviewer's key, the work it accepted is listed under Review, Second review");
+    output.line("  if you use single sign-on, its holder can enroll a new key until you remove them from their groups");
     output.json(&registered);
     Ok(ExitCode::SUCCESS)
 }

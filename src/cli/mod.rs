@@ -25,6 +25,7 @@ mod key;
 mod key_changes;
 mod lineage;
 mod login;
+mod member_lookup;
 mod migrate;
 mod model;
 mod monitor;

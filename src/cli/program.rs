@@ -185,21 +185,22 @@ fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
 }
 
 fn members(arguments: &MembersArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let (members, suspended) = block_on(async {
+    let (members, suspended, overdue) = block_on(async {
         let client = arguments.caller.connect().await?;
         let members = client.members(&arguments.name, arguments.from).await?;
         match client.sign_in_status(&arguments.name, None).await {
             // An older service suspends no keys.
             Err(failure) if failure.status() == Some(reqwest::StatusCode::NOT_FOUND) => {
-                Ok((members, Vec::new()))
+                Ok((members, Vec::new(), Vec::new()))
             }
-            status => Ok((members, status?.suspended)),
+            status => status.map(|it| (members, it.suspended, it.overdue)),
         }
     })?;
     for MemberInfo { key, name, email, .. } in &members {
         let ended = key.revoked_index.map(|at| format!("  revoked or rotated at entry {at}"));
-        let ended =
-            ended.or_else(|| suspended.contains(&key.thumbprint).then(|| "  suspended".to_owned()));
+        let ended = ended
+            .or_else(|| suspended.contains(&key.thumbprint).then(|| "  suspended".to_owned()))
+            .or_else(|| overdue.contains(&key.thumbprint).then(|| "  sign-in overdue".to_owned()));
         output.line(format_args!(
             "{}  {:<24} {} {}{}",
             key.thumbprint,
@@ -209,7 +210,7 @@ fn members(arguments: &MembersArguments, output: &Output) -> Result<ExitCode, Fa
             ended.unwrap_or_default()
         ));
     }
-    output.json(&serde_json::json!({ "program": arguments.name, "members": members, "suspended": suspended }));
+    output.json(&serde_json::json!({ "program": arguments.name, "members": members, "suspended": suspended, "overdue": overdue }));
     Ok(ExitCode::SUCCESS)
 }
 

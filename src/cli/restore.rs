@@ -119,6 +119,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             "The new fingerprint is {fingerprint}. Clients refuse the log until their users confirm it with `attestry \
              trust`. Back up to a new, empty place, and copy the keys directory to any other nodes."
         ));
+    } else if let Some(fingerprint) = &fingerprint {
+        output.line(format_args!("The new fingerprint is {fingerprint}."));
     }
     if restored.backup.is_some() || restored.succession.is_some() {
         output.line(

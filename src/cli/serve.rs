@@ -169,6 +169,24 @@ impl Arguments {
         }
     }
 
+    fn check_public_url(&self) -> Result<(), Failure> {
+        let is_base = |url: reqwest::Url| {
+            matches!(url.scheme(), "http" | "https")
+                && url.query().is_none()
+                && url.fragment().is_none()
+        };
+        if self
+            .public_url
+            .as_deref()
+            .is_none_or(|it| it.contains("://") && reqwest::Url::parse(it).is_ok_and(is_base))
+        {
+            return Ok(());
+        }
+        Err(Failure::usage(
+            "--public-url must be a URL like https://log.example.com, or no link or signed request works",
+        ))
+    }
+
     /// Mail is not among these settings, because they cannot hold an OAuth login.
     fn listen(&self) -> Result<Listen, StartError> {
         let seconds = |count: NonZeroU32| Duration::from_secs(count.get().into());
@@ -208,6 +226,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     #[cfg(unix)]
     allow_more_files();
     let delay = Duration::from_secs(arguments.shutdown_delay);
+    arguments.check_public_url()?;
     // An unusable module stops the start: without it, the page would ask for originals.
     let module = arguments.module().map_err(Failure::usage)?;
     let second_reader = arguments.second_reader.setup()?;

@@ -7,6 +7,7 @@ use attestry_service::identity::enroll::OPERATIONS;
 
 use super::{
     block_on,
+    member_lookup::Members,
     output::{Failure, Output},
     pin::Caller,
 };
@@ -30,7 +31,13 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Fa
     let Arguments { name, within_hours, optional, caller } = arguments;
     let new =
         (within_hours.is_some() || *optional).then_some(SignInRule { within_hours: *within_hours });
-    let status = block_on(async { caller.connect().await?.sign_in_status(name, new).await })?;
+    let (status, members) = block_on(async {
+        let client = caller.connect().await?;
+        let status = client.sign_in_status(name, new).await?;
+        let keys = Vec::from_iter(status.suspended.iter().chain(&status.overdue));
+        let members = Members::find(&client, name, &keys).await;
+        Ok((status, members))
+    })?;
     match status.within_hours {
         None => output.line(format_args!("{name}: no recent sign-in is required")),
         Some(hours) if status.roles.is_empty() => output.line(format_args!(
@@ -46,11 +53,13 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Fa
             }
         }
     }
-    for key in &status.suspended {
-        output.line(format_args!("{key}  suspended"));
-    }
-    for key in &status.overdue {
-        output.line(format_args!("{key}  sign-in overdue"));
+    for (keys, state) in [(&status.suspended, "suspended"), (&status.overdue, "sign-in overdue")] {
+        for key in keys {
+            output.line(format_args!(
+                "{key}  {state}  {}",
+                members.name(key).unwrap_or("(name unknown)")
+            ));
+        }
     }
     output.json(&status);
     Ok(ExitCode::SUCCESS)

@@ -35,7 +35,7 @@ fn doctor_in(data: &Path, options: &[&str], variables: &[(&str, &str)]) -> Repor
 }
 
 /// Asks again if a busy machine made a check miss the deadline.
-fn doctor(data: &Path, options: &[&str]) -> Report {
+pub fn doctor(data: &Path, options: &[&str]) -> Report {
     until("every check answers", || {
         Some(doctor_in(data, options, &[]))
             .filter(|it| !it.values().any(|it| it.contains("no answer")))
@@ -187,4 +187,37 @@ fn it_notices_parts_of_another_log_and_prints_no_password() {
         assert_eq!(failed(&report), ["database", "mail", "settings"]);
         assert!(report["mail"].contains("line 2") && !report["mail"].contains("hunter2"));
     }
+}
+
+#[test]
+fn it_tells_the_service_from_another_program_on_its_address() {
+    let (scene, other) = (Scene::new(), LanguageModel::quoting(&[]));
+    for (url, expected) in
+        [(scene.url(), "an Attestry service is running"), (other.url.clone(), "is not Attestry")]
+    {
+        let report = doctor(&scene.path("log"), &["--listen", url.split('/').nth(2).unwrap()]);
+        assert!(report["settings"].contains(expected), "{report:#?}");
+    }
+}
+
+#[test]
+fn a_secret_in_place_of_its_file_name_is_not_printed() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mail, data) = (folder.path().join("mail.toml"), folder.path().join("log"));
+    fs::write(&mail, "server = 'localhost'\nsecurity = 'starttls'\nfrom = 'a@example.org'\nusername = 'a'\npassword_file = 'hunter2/x'").unwrap();
+    let report = doctor(
+        &data,
+        &[
+            "--mail",
+            text(&mail),
+            "--database",
+            "postgres://127.0.0.1:1/a",
+            "--database-password-file",
+            "hunter2",
+        ],
+    );
+    assert!(report["mail"].contains("the file with the password cannot be read"), "{report:#?}");
+    assert!(
+        report["database"].contains("cannot be read") && !format!("{report:?}").contains("hunter2")
+    );
 }

@@ -69,6 +69,11 @@ fn plain_http_stays_on_loopback() {
     // Nobody calls that address, and requests are signed for the one that callers use.
     let nameless = attestry(&[&["serve", "--data", text(&data)][..], &proxied].concat());
     nameless.exits(USAGE).says("--public-url");
+    for url in ["log.test", "log.test:443", "https:log.test", "https://log.test/?a"] {
+        attestry(&["serve", "--data", text(&data), "--public-url", url])
+            .exits(USAGE)
+            .says("must be a URL");
+    }
     assert!(!data.exists(), "no log was made");
     let named = ["--public-url", "https://log.test/"];
     let service = Service::start_with(&data, &[&proxied[..], &named].concat());

@@ -106,6 +106,13 @@ impl Stores {
         }
     }
 
+    /// The names of the log's programs; `None` if there is no log, or its database does not answer.
+    pub async fn programs(&self) -> Option<Vec<String>> {
+        let read =
+            async { self.inspector(&self.storage.ledger()).await.ok()??.programs().await.ok() };
+        tokio::time::timeout(DATABASE_WAIT, read).await.ok()?
+    }
+
     /// Decided without the database, so that its outage fails no other check.
     fn has_log(&self) -> bool {
         LogSigners::in_use(&self.storage.log_keys()) || database::has_sqlite(&self.storage)

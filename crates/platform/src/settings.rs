@@ -63,6 +63,17 @@ fn without_excerpt(error: &toml::de::Error, text: &str) -> toml::de::Error {
 /// # Errors
 /// [`SettingsFault::Unreadable`], [`SettingsFault::Empty`].
 pub fn secret(path: &Path, what: &'static str) -> Result<Zeroizing<String>, SettingsFault> {
+    if let Err(source) = path.symlink_metadata()
+        && source.kind() != io::ErrorKind::PermissionDenied
+    {
+        let reason = format!(
+            "{source}. Its name is not shown, in case it is the secret itself; give the path of a file that contains the secret"
+        );
+        return Err(SettingsFault::Unreadable {
+            path: format!("the file with {what}").into(),
+            source: io::Error::new(source.kind(), reason),
+        });
+    }
     let text = Zeroizing::new(text(path)?);
     let text = Zeroizing::new(
         text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']).to_owned(),

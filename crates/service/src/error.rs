@@ -244,7 +244,9 @@ pub enum ServiceError {
     #[error("the service is busy; try again in a moment")]
     Busy,
     /// A hold keeps content from being destroyed.
-    #[error("submission {submission} is on legal hold; release the hold first")]
+    #[error(
+        "submission {submission} is on legal hold; a legal officer must release the hold first"
+    )]
     OnHold {
         /// Which submission.
         submission: Uuid,

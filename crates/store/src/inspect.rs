@@ -48,6 +48,10 @@ impl Inspector {
         Ok(TreeSize(sizes.first().map_or(0, |size| size.unsigned_abs())))
     }
 
+    pub async fn programs(&mut self) -> Result<Vec<String>, StoreError> {
+        Ok(rows!(self, sqlx::query_scalar("SELECT name FROM programs"))?)
+    }
+
     /// The log's root hash at this size, if a batch ended there.
     pub async fn root_at(&mut self, size: TreeSize) -> Result<Option<Hash>, StoreError> {
         let roots: Vec<Vec<u8>> = rows!(

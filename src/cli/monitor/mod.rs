@@ -255,6 +255,10 @@ fn report(state: &State, from: u64, findings: &Findings, output: &Output) {
     let (size, (keys, dual_control)) = (state.follower.size().0, state.monitor.summary());
     let (problems, warnings) =
         (findings.count(Severity::Problem), findings.count(Severity::Warning));
+    let unlisted = problems + warnings + findings.count(Severity::Notice) - listed.len();
+    if unlisted > 0 {
+        output.caution(format_args!("{unlisted} more findings are counted but not listed: a check lists 10,000 of each severity"));
+    }
     let summary = format!(
         "checked {} new entries of {size}: {problems} problems, {warnings} warnings",
         size - from
@@ -273,6 +277,6 @@ fn report(state: &State, from: u64, findings: &Findings, output: &Output) {
     output.line(format_args!("  {keys} keys; programs under dual control: {programs}"));
     output.json(&serde_json::json!({
         "ok": problems == 0, "from": from, "size": size, "problems": problems, "warnings": warnings,
-        "earlier_problems": earlier, "dual_control": dual_control, "findings": listed,
+        "earlier_problems": earlier, "dual_control": dual_control, "findings": listed, "unlisted": unlisted,
     }));
 }

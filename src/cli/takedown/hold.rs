@@ -28,6 +28,7 @@ use uuid::Uuid;
 use super::{
     super::{
         block_on,
+        member_lookup::Members,
         office::Signing,
         output::{Failure, Output},
         pin::Caller,
@@ -43,7 +44,7 @@ pub enum Command {
     List(ListArguments),
     /// Show a legal hold.
     Show(ShowArguments),
-    /// Place a legal hold, which prevents erasure of the content it covers (legal officers).
+    /// Place a legal hold, which prevents erasure of the content it covers and, without --preserve-only, stops its use (legal officers).
     Place(PlaceArguments),
     /// Acknowledge a legal hold that names you as a custodian.
     Acknowledge(AcknowledgeArguments),
@@ -183,11 +184,13 @@ fn list(arguments: &ListArguments, output: &Output) -> Result<ExitCode, Failure>
 }
 
 fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let (hold, names) = block_on(async {
+    let (hold, members) = block_on(async {
         let client = arguments.caller.connect().await?;
         let hold = client.hold(arguments.hold).await?;
-        let names = custodian_names(&client, &hold).await;
-        Ok((hold, names))
+        let keys = Vec::from_iter(hold.custodians.iter().map(|it| &it.key));
+        let program = client.own_program().await.unwrap_or_default();
+        let members = Members::find(&client, &program, &keys).await;
+        Ok((hold, members))
     })?;
     tell(&hold, output);
     for submission in &hold.submissions {
@@ -195,30 +198,18 @@ fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure>
     }
     for custodian in &hold.custodians {
         let key = &custodian.key;
-        let name = names.get(key).map_or_else(|| key.clone(), |name| format!("{name} ({key})"));
-        output.line(format_args!("  custodian {name}: {}", reached(custodian)));
+        let name = members.name(key).map_or_else(|| key.clone(), |name| format!("{name} ({key})"));
+        let ended = members
+            .revoked_at(key)
+            .map(|at| format!("; this key was revoked or rotated at entry {at}"));
+        output.line(format_args!(
+            "  custodian {name}: {}{}",
+            reached(custodian),
+            ended.unwrap_or_default()
+        ));
     }
     output.json(&hold);
     Ok(ExitCode::SUCCESS)
-}
-
-/// The names of a hold's custodians by key, as far as the caller may see the members of their own program.
-async fn custodian_names(
-    client: &attestry_client::Client,
-    hold: &HoldInfo,
-) -> std::collections::HashMap<String, String> {
-    let (mut names, mut from) = (std::collections::HashMap::new(), 0);
-    let Ok(program) = client.own_program().await else { return names };
-    while names.len() < hold.custodians.len() {
-        let page = client.members(&program, from).await.unwrap_or_default();
-        let Some(last) = page.last() else { break };
-        from = last.key.enrolled_index + 1;
-        let custodians = page
-            .into_iter()
-            .filter(|it| hold.custodians.iter().any(|named| named.key == it.key.thumbprint));
-        names.extend(custodians.filter_map(|it| Some((it.key.thumbprint, it.name?))));
-    }
-    names
 }
 
 fn tell(hold: &HoldInfo, output: &Output) {

@@ -309,3 +309,24 @@ async fn an_officer_signs_a_dual_control_request_again_after_a_suspension() {
         );
     }
 }
+
+#[tokio::test]
+async fn a_suspended_consumer_sees_only_earlier_releases() {
+    const RELEASES: &str = "/api/v1/programs/pilot/releases";
+    let scene = crate::api::releases::Scene::on(start().await).await;
+    let (server, lab) = (&scene.server, &scene.consumer);
+    let admin = server.person(&["admin"], "eve@example.org").await;
+    let get = async |path: &str| server.get(format!("{RELEASES}{path}")).by(lab).send().await;
+    scene.cleared().await;
+    scene.create(&admin, "earlier", "evaluation").await.status(201);
+    sign_in(server, lab, &[]).await;
+    scene.create(&admin, "later", "evaluation").await.status(201);
+    get("/earlier/members").await.status(200);
+    for path in ["/later", "/later/members", "/earlier/content"] {
+        get(path).await.refused(SUSPENDED);
+    }
+    let listed = get("").await.status(200).json().to_string();
+    assert!(listed.contains("earlier") && !listed.contains("later"), "{listed}");
+    sign_in(server, lab, &[Role::Consumer]).await;
+    get("/later/members").await.status(200);
+}

@@ -1,13 +1,10 @@
 //! Packs and erasures work on sets of submissions, and one that cannot be read does not stop the others.
 
-use std::{pin::Pin, time::Duration};
-
-use futures_util::FutureExt as _;
-use std::{fs, io::Cursor};
+use std::{fs, io::Cursor, pin::Pin, time::Duration};
 
 use attestry_proof::{cose::Subject, size::LeafIndex};
 use attestry_verify::Arguments;
-use futures_util::future::join_all;
+use futures_util::{FutureExt as _, future::join_all};
 use serde_json::{Value, json};
 use uuid::Uuid;
 

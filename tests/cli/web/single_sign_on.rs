@@ -38,8 +38,14 @@ fn a_reviewer_reads_without_a_key_and_sets_one_up_on_the_signing_page() {
          [[grant]]\ngroup = 'reviewers'\nroles = ['reviewer']\nprogram = 'pilot'\n",
         provider.issuer
     );
-    fs::write(&settings, written).unwrap();
+    fs::write(
+        &settings,
+        written + "[[grant]]\ngroup = 'counsel'\nroles = ['legal']\nprogram = 'pliot'\n",
+    )
+    .unwrap();
     let scene = reviewed_program_with(&["--oidc", text(&settings)]);
+    let report = crate::cli::doctor::doctor(&scene.path("log"), &["--oidc", text(&settings)]);
+    assert!(report["single-sign-on"].ends_with("does not exist: pliot"), "{report:#?}");
     let id = scene.submission_of("cara");
 
     // At an IP address there are no passkeys, so the page asks for a passphrase.

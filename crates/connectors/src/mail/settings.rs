@@ -71,7 +71,9 @@ pub enum MailSettingsError {
     #[error(transparent)]
     File(#[from] SettingsFault),
     /// The sender is no address.
-    #[error("{path}: from: {found:?} is not an address like \"Takedown <takedown@example.com>\"")]
+    #[error(
+        "{path}: from: {found:?} is not an address like \"Takedown <takedown@example.com>\"; a name with a comma needs double quotes around it"
+    )]
     From {
         /// Which file.
         path: PathBuf,

@@ -247,6 +247,13 @@ fn seed_alone(signer: &LocalSigner) -> KeypairBytes {
 pub(super) fn read_log_key(path: &Path) -> Result<LocalSigner, KeyFileError> {
     match read(path) {
         Err(KeyFileError::Missing { path }) => Err(KeyFileError::LogKeyMissing { path }),
+        Err(KeyFileError::NotAKey { path }) => {
+            let reason = "this key is damaged, and a new one does not work; restore the directory `keys` from a backup";
+            Err(KeyFileError::Io {
+                path,
+                source: io::Error::new(io::ErrorKind::InvalidData, reason),
+            })
+        }
         result => result,
     }
 }
@@ -422,6 +429,10 @@ mod tests {
         let log = read_log_key(&path).err().unwrap();
         assert!(matches!(log, KeyFileError::LogKeyMissing { .. }));
         assert!(log.to_string().contains("restore"), "{log}");
+        let damaged = directory.path().join("note.pem");
+        create(&damaged, &OsEntropy).unwrap();
+        std::fs::write(&damaged, "half a key").unwrap();
+        assert!(read_log_key(&damaged).err().unwrap().to_string().contains("restore"));
         create(&path, &OsEntropy).unwrap();
         assert!(read_log_key(&path).is_ok());
     }

@@ -79,7 +79,8 @@ pub(crate) struct Restrictions {
 struct State {
     /// The roles that the identity provider's groups can grant, by program.
     managed: BTreeMap<String, Roles>,
-    suspended: HashSet<Thumbprint>,
+    /// With the position of the record that suspended each key.
+    suspended: HashMap<Thumbprint, LeafIndex>,
     required_hours: HashMap<String, Option<u32>>,
     /// Keys that have made a request while their sign-in was overdue.
     were_overdue: HashSet<Thumbprint>,
@@ -114,18 +115,23 @@ impl Restrictions {
 
     /// Whether the last record about this very key suspends it.
     pub(crate) fn has_suspension(&self, key: Thumbprint) -> bool {
-        self.state.lock().suspended.contains(&key)
+        self.state.lock().suspended.contains_key(&key)
+    }
+
+    pub(crate) fn is_suspended(&self, key: &KeyRecord) -> bool {
+        self.suspended_at(key).is_some()
     }
 
     /// The replacement of a lost key inherits its suspension.
-    pub(crate) fn is_suspended(&self, key: &KeyRecord) -> bool {
+    pub(crate) fn suspended_at(&self, key: &KeyRecord) -> Option<LeafIndex> {
         let suspended = &self.state.lock().suspended;
-        !suspended.is_empty()
-            && key
-                .replaces
-                .into_iter()
-                .chain([key.key.thumbprint()])
-                .any(|it| suspended.contains(&it))
+        if suspended.is_empty() {
+            return None;
+        }
+        key.replaces
+            .into_iter()
+            .chain([key.key.thumbprint()])
+            .find_map(|it| suspended.get(&it).copied())
     }
 
     /// The restriction of a caller whose record came from [`Kernel::acting_key`]. For another record, only a suspension counts.
@@ -150,11 +156,11 @@ impl Restrictions {
         }
     }
 
-    fn apply(&self, change: &AccessChange) {
+    fn apply(&self, index: LeafIndex, change: &AccessChange) {
         let mut state = self.state.lock();
         match change {
             AccessChange::KeySuspended { key, .. } => {
-                state.suspended.insert(key.0);
+                state.suspended.entry(key.0).or_insert(index);
             }
             AccessChange::KeyReinstated { key } => {
                 state.suspended.remove(&key.0);
@@ -180,8 +186,8 @@ impl Kernel {
         let changes = records
             .iter()
             .filter(|it| it.index.0 < size.0)
-            .filter_map(|it| it.record.access_change());
-        changes.for_each(|change| self.restrictions.apply(change));
+            .filter_map(|it| Some((it.index, it.record.access_change()?)));
+        changes.for_each(|(index, change)| self.restrictions.apply(index, change));
         *read_to = Some(size);
         Ok(())
     }

@@ -120,6 +120,8 @@ impl ReleasesService {
         before: LeafIndex,
     ) -> Result<Vec<ReleaseTold>, ServiceError> {
         self.kernel.authorize(Some(caller), Action::ReadReleases, Thing::Program(program))?;
+        let before =
+            self.kernel.restrictions.suspended_at(caller).map_or(before, |at| at.min(before));
         let records = self.kernel.ledger.releases().releases(program, before, RELEASES_MAX).await?;
         let mut told = Vec::with_capacity(records.len());
         for record in records {
@@ -140,7 +142,13 @@ impl ReleasesService {
     ) -> Result<ReleaseTold, ServiceError> {
         self.kernel.authorize(Some(caller), Action::ReadReleases, Thing::Program(program))?;
         let record = self.kernel.ledger.releases().release(program, version).await?;
-        self.tell_release(record.ok_or_else(|| no_release(program, version))?).await
+        let record = record.ok_or_else(|| no_release(program, version))?;
+        // A suspended consumer still has to follow the recalls of earlier releases.
+        if self.kernel.restrictions.suspended_at(caller).is_some_and(|at| at < record.index) {
+            let suspended = crate::kernel::restrictions::Restriction::Suspended;
+            return Err(self.kernel.restricted(suspended, Action::ReadReleases));
+        }
+        self.tell_release(record).await
     }
 
     /// Members of a release that the caller was shown, in ascending order, a page after `after`.

@@ -1,6 +1,9 @@
 //! What each check of `attestry doctor` does. None of them writes to a store or sends a message.
 
-use std::{error::Error, io::ErrorKind, net::TcpListener, path::Path, time::Duration};
+use std::{
+    collections::BTreeSet, error::Error, io::ErrorKind, net::TcpListener, path::Path,
+    time::Duration,
+};
 
 use attestry_app::inspect::{Stores, check_settings};
 use attestry_connectors::{
@@ -107,23 +110,46 @@ Self::BrowserModule if arguments.no_browser_module => Verdict::Warning.because(
 
 async fn settings(arguments: &Arguments) -> Checked {
     check_settings(&arguments.identity(), &arguments.listen()?).await?;
-    let is_web_url = |text: &str| {
-        reqwest::Url::parse(text).is_ok_and(|url| matches!(url.scheme(), "http" | "https"))
-    };
-    if !arguments.public_url.as_deref().is_none_or(is_web_url) {
-        return Ok(Verdict::Failed.because(
-            "--public-url is not a URL, so no link would work",
-            "Begin it with https://.",
-        ));
-    }
+    arguments.check_public_url()?;
     let address = arguments.listen;
     match TcpListener::bind(address) {
         Ok(_) => Ok(Finding::ok(format_args!("they can be read, and {address} is free"))),
-        Err(error) if error.kind() == ErrorKind::AddrInUse => Ok(Finding::ok(format_args!(
-            "they can be read; {address} is in use, which is right only if the service is running"
-        ))),
+        Err(error) if error.kind() == ErrorKind::AddrInUse => occupant(arguments).await,
         Err(error) => Err(format!("cannot listen on {address}: {error}").into()),
     }
+}
+
+/// Tells a running service from another program on the listen address, by its error for an unknown path.
+async fn occupant(arguments: &Arguments) -> Checked {
+    let address = arguments.listen;
+    let scheme = if arguments.tls_cert.is_some() { "https" } else { "http" };
+    // The certificate is for the public name, and this request carries nothing secret.
+    let client = reqwest::Client::builder()
+        .no_proxy()
+        .redirect(reqwest::redirect::Policy::none())
+        .danger_accept_invalid_certs(true)
+        .timeout(DEADLINE / 2)
+        .build()?;
+    let body = async {
+        client.get(format!("{scheme}://{address}/api/v1/doctor")).send().await?.chunk().await
+    };
+    let next_step =
+        "If that is not this service, stop it, or choose another address with --listen.";
+    Ok(match body.await {
+        Ok(Some(body)) if String::from_utf8_lossy(&body).contains("urn:attestry:problem") => {
+            Finding::ok(format_args!(
+                "they can be read, and an Attestry service is running on {address}"
+            ))
+        }
+        Err(error) if error.is_timeout() => Verdict::Warning.because(
+            format_args!("{address} is in use by a program that gives no answer"),
+            next_step,
+        ),
+        _ => Verdict::Failed.because(
+            format_args!("{address} is in use by a program that is not Attestry over {scheme}"),
+            next_step,
+        ),
+    })
 }
 
 fn stores(arguments: &Arguments) -> Result<Stores, Box<dyn Error>> {
@@ -202,7 +228,21 @@ async fn single_sign_on(arguments: &Arguments) -> Checked {
     let begun = provider
         .begin(Wish { program: None, person: None }, SystemClock.now().timestamp(), || [0; 32])
         .await;
+    // The database has its own check.
+    let programs = match stores(arguments).ok() {
+        Some(stores) => stores.programs().await,
+        None => None,
+    };
+    let is_unknown =
+        |name: &&str| programs.as_ref().is_some_and(|all| all.iter().all(|it| it != name));
+    let unknown = BTreeSet::from_iter(
+        provider.settings().grants.iter().map(|it| it.program.as_str()).filter(is_unknown),
+    );
     Ok(match begun {
+Ok(_) if !unknown.is_empty() => Verdict::Warning.because(
+format_args!("a [[grant]] names a program that does not exist: {}", Vec::from_iter(unknown).join(", ")),
+"Correct the name in the --oidc file, or open the program. A grant with a wrong name suspends no one who leaves.",
+),
         Ok(_) => Finding::ok(format_args!(
             "{} publishes its keys; only a sign-in tests the client secret",
             provider.settings().issuer
