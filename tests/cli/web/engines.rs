@@ -24,8 +24,6 @@ pub fn submit_from_the_device(browser: Browser, scene: &Scene, proxy: &Proxy) {
     originals.iter().for_each(|file| choose(&site, "deliverable", file));
     describe(&site, scene, ("memo.txt", "Quillmere has the lowest price.\n"));
     answer(&site, "names=Brinewell\nQuillmere");
-    // Without a graphics card, WebKit spends more time on animating the bar than on anonymizing.
-    browser.run("document.getElementById('anonymize-progress').style.display = 'none'");
     browser.click("#anonymize-go");
     is_shown(&site);
     open_file(&site, ".pdf");
