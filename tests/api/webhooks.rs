@@ -25,7 +25,7 @@ async fn register(server: &Server, by: &Member, url: &str) -> Value {
     call.send().await.status(201).json()
 }
 
-async fn call(server: &Server, reach: Reach) {
+pub async fn call(server: &Server, reach: Reach) {
     server.service.call_due(&Caller::new(reach).unwrap()).await.unwrap();
 }
 

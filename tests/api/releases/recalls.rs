@@ -646,3 +646,56 @@ async fn each_party_sees_their_part_of_a_hold_on_a_contractor_in_two_programs() 
     assert_eq!(taken.page_for(&officer, &path).await.matches("This key is revoked").count(), 1);
     fsck(taken.officers.server).await;
 }
+
+/// Sends the queued e-mail, and returns what the lab received.
+async fn mail_to_lab(taken: &Taken) -> Vec<String> {
+    let (mut post, mut received) = (MailServer::start().await, Vec::new());
+    taken.server().service.send_due(Some(&mut courier(post.port))).await.unwrap();
+    while let Ok(mail) = tokio::time::timeout(std::time::Duration::from_secs(2), post.next()).await
+    {
+        received.extend((mail["to"] == json!(["lab@example.org"])).then(|| mail.to_string()));
+    }
+    received
+}
+
+#[tokio::test]
+async fn a_deletion_request_that_waited_is_not_sent_during_a_hold() {
+    let taken = Taken::new().await;
+    let [held, free] = &taken.works;
+    for work in [held, free] {
+        taken.officers.withdrawn(work).await;
+        taken.becomes(work, Some(Recalled)).await;
+    }
+    let hold = taken.hold(hold_on(&[held.id])).await;
+    taken.becomes(held, Some(Suspended)).await;
+    let deletes = |mails: &[String], work: &Work| {
+        mails.iter().any(|it| it.contains("Delete ") && it.contains(&work.id.to_string()))
+    };
+    let mails = mail_to_lab(&taken).await;
+    assert!(deletes(&mails, free) && !deletes(&mails, held), "{mails:#?}");
+    taken.release_hold(hold).await;
+    taken.becomes(held, Some(Recalled)).await;
+    assert!(deletes(&mail_to_lab(&taken).await, held));
+}
+
+#[tokio::test]
+async fn a_reinstatement_that_waited_leaves_out_what_was_suspended_again() {
+    let taken = Taken::on(clock::start().await).await;
+    let [again, free] = &taken.works;
+    let hold = taken.hold(hold_on(&[again.id, free.id])).await;
+    taken.becomes(free, Some(Suspended)).await;
+    let (mut receiver, secret) = taken.listening().await;
+    taken.release_hold(hold).await;
+    taken.becomes(free, None).await;
+    taken.hold(hold_on(&[again.id])).await;
+    taken.becomes(again, Some(Suspended)).await;
+    let mut mails = mail_to_lab(&taken).await;
+    mails.retain(|it| it.contains("Suspension lifted"));
+    let names = |text: &str| [again, free].map(|work| text.contains(&work.id.to_string()));
+    assert_eq!(names(&mails.concat()), [false, true], "{mails:#?}");
+    crate::api::webhooks::call(taken.server(), attestry_connectors::webhook::Reach::Loopback).await;
+    let mut calls =
+        vec![receiver.next().await.verified(&secret), receiver.next().await.verified(&secret)];
+    calls.retain(|it| it["type"] == "release.reinstated");
+    assert_eq!(names(&calls[0].to_string()), [false, true]);
+}

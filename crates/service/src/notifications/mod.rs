@@ -3,6 +3,7 @@
 mod accounts;
 mod approvals;
 mod facade;
+pub(crate) mod instruction;
 mod invitation_text;
 #[doc(hidden)]
 pub mod invitations;

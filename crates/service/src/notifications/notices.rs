@@ -7,7 +7,7 @@ use attestry_proof::key::Thumbprint;
 use attestry_store::{notifications::outbox::NewMessage, releases::ReleaseRecord};
 use uuid::Uuid;
 
-use super::{NotificationsService, members::link_in, outbox::Recipient};
+use super::{NotificationsService, instruction::Act, members::link_in, outbox::Recipient};
 use crate::ServiceError;
 
 impl NotificationsService {
@@ -18,12 +18,14 @@ impl NotificationsService {
         recipient: Thumbprint,
         copies: &[Copies<'_>],
     ) -> Result<Vec<NewMessage>, ServiceError> {
-        let mut notices =
-            Vec::from_iter(self.call_about((about, occasion.as_str()), recipient, copies).await?);
+        let mut notices = Vec::from_iter(
+            self.call_about((about, occasion.as_str()), recipient, copies, Some(Act::Delete))
+                .await?,
+        );
         let key = self.kernel.key(recipient).await?;
         let Some(person) = key.person else { return Ok(notices) };
         let Some(profile) = self.identity.profile(person).await? else { return Ok(notices) };
-        let to = Recipient::person(person, profile);
+        let to = Recipient::person(person, profile).instructed(Some(Act::Delete.on(copies)));
         let value = |blank| match blank {
             Blank::Number => about.to_string(),
             Blank::Submissions => named(copies),

@@ -19,7 +19,11 @@ use attestry_vault::{SubmissionKey, open_payload};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::{NotificationsService, members::SITE};
+use super::{
+    NotificationsService,
+    instruction::{Instruction, PAUSED},
+    members::SITE,
+};
 use crate::{ServiceError, identity::members::PersonProfile};
 
 /// Messages of one round.
@@ -42,6 +46,8 @@ struct Written {
     name: Option<String>,
     subject: String,
     body: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    instruction: Option<Instruction>,
 }
 
 /// Somebody to write to.
@@ -53,22 +59,27 @@ pub struct Addressee {
     pub name: Option<String>,
 }
 
-/// An addressee, and the person that they are if they can be erased.
+/// An addressee, the person that they are if they can be erased, and what they are told to do with their copies.
 pub(crate) struct Recipient {
     to: Addressee,
     person: Option<Uuid>,
+    instruction: Option<Instruction>,
 }
 
 impl Recipient {
     /// A member. The message is sealed under their key, so that no old copy of it outlives their erasure.
     pub(crate) fn person(person: Uuid, profile: PersonProfile) -> Self {
         let to = Addressee { address: profile.email, name: Some(profile.name) };
-        Self { to, person: Some(person) }
+        Self { to, person: Some(person), instruction: None }
+    }
+
+    pub(crate) fn instructed(self, instruction: Option<Instruction>) -> Self {
+        Self { instruction, ..self }
     }
 
     /// Someone whose address is part of a case.
     pub(crate) const fn outsider(to: Addressee) -> Self {
-        Self { to, person: None }
+        Self { to, person: None, instruction: None }
     }
 }
 
@@ -129,8 +140,8 @@ impl NotificationsService {
         to: Recipient,
         (subject, body): (String, String),
     ) -> Result<NewMessage, ServiceError> {
-        let Recipient { to, person } = to;
-        let written = Written { to: to.address, name: to.name, subject, body };
+        let Recipient { to, person, instruction } = to;
+        let written = Written { to: to.address, name: to.name, subject, body, instruction };
         let under = person.unwrap_or(about);
         let mut sealed = self.seal_beside(under, &message_digest(id), &written).await?;
         if let Some(person) = person {
@@ -171,7 +182,17 @@ impl NotificationsService {
             } else {
                 let Some(courier) = courier.as_deref_mut() else { continue };
                 let delivery = match self.outgoing(&record, &sealed).await {
-                    Ok(outgoing) => courier.deliver(&outgoing).await,
+                    Ok((mut outgoing, instruction)) => {
+                        let Some(outdated) =
+                            Box::pin(self.outdated_part(instruction.as_ref())).await?
+                        else {
+                            let paused = attempt_of(&record, now, Delivery::Later(PAUSED.into()));
+                            self.kernel.ledger.outbox().tried(record.id, now, &paused).await?;
+                            continue;
+                        };
+                        outgoing.body = outdated.remove_from_mail(&outgoing.body);
+                        courier.deliver(&outgoing).await
+                    }
                     Err(error) if error.is_transient() => return Err(error),
                     Err(error) => {
                         tracing::warn!(id = %record.id, %error, "a message cannot be decrypted");
@@ -223,7 +244,7 @@ impl NotificationsService {
         for (record, sealed) in messages {
             // One that cannot be opened tells no address.
             let outgoing = self.outgoing(&record, &sealed).await;
-            if outgoing.is_ok_and(|it| it.to.trim().to_lowercase() == address) {
+            if outgoing.is_ok_and(|(it, _)| it.to.trim().to_lowercase() == address) {
                 unsent.push(record);
             }
         }
@@ -234,7 +255,7 @@ impl NotificationsService {
         &self,
         record: &MessageRecord,
         sealed: &[u8],
-    ) -> Result<Outgoing, ServiceError> {
+    ) -> Result<(Outgoing, Option<Instruction>), ServiceError> {
         let to_person = sealed.strip_prefix(&[TO_PERSON]).and_then(<[u8]>::split_first_chunk::<16>);
         let (under, sealed) = match to_person {
             Some((person, sealed)) => (Uuid::from_bytes(*person), sealed),
@@ -242,10 +263,10 @@ impl NotificationsService {
         };
         let key = self.kernel.vault.existing_key(under).await?;
         let written = open_beside(&key, under, &message_digest(record.id), sealed)?;
-        let Written { to, name, subject, body } = written;
+        let Written { to, name, subject, body, instruction } = written;
         let site = self.public_url.get().unwrap_or_default();
         let (subject, body) = (subject.replace(SITE, &site), body.replace(SITE, &site));
-        Ok(Outgoing { id: record.id, at: record.queued_at, to, name, subject, body })
+        Ok((Outgoing { id: record.id, at: record.queued_at, to, name, subject, body }, instruction))
     }
 }
 

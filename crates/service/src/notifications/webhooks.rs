@@ -20,6 +20,7 @@ use uuid::Uuid;
 
 use super::{
     NotificationsService,
+    instruction::{Act, Instruction, PAUSED},
     notices::Copies,
     outbox::{GIVE_UP_AFTER_S, noted, open_beside, register_counters, wait},
 };
@@ -46,11 +47,22 @@ struct Registered {
     secret: String,
 }
 
+/// A queued call at the time of an attempt.
+enum Call {
+    /// With the webhook that its recipient has now.
+    Ready(Box<(Notice, WebhookRecord)>),
+    Paused,
+    /// The recipient no longer has a webhook.
+    Unwanted,
+}
+
 /// What is sealed of a call.
 #[derive(Serialize, Deserialize)]
 struct Written {
     recipient: String,
     body: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    instruction: Option<Instruction>,
 }
 
 /// A webhook, for whoever registered it.
@@ -150,6 +162,7 @@ impl NotificationsService {
         (about, occasion): (Uuid, &str),
         recipient: Thumbprint,
         copies: &[Copies<'_>],
+        act: Option<Act>,
     ) -> Result<Option<NewMessage>, ServiceError> {
         let releases: Vec<_> = copies
             .iter()
@@ -170,7 +183,8 @@ impl NotificationsService {
             "timestamp": at.to_rfc3339_opts(chrono::SecondsFormat::Secs, true),
             "data": { "log": self.kernel.log.origin(), "case": case, "releases": releases },
         });
-        self.call_with((about, occasion), recipient, body.to_string()).await
+        self.call_with((about, occasion), recipient, body.to_string(), act.map(|it| it.on(copies)))
+            .await
     }
 
     /// A delivery of this body, if the recipient has a webhook.
@@ -179,11 +193,12 @@ impl NotificationsService {
         (about, occasion): (Uuid, &str),
         recipient: Thumbprint,
         body: String,
+        instruction: Option<Instruction>,
     ) -> Result<Option<NewMessage>, ServiceError> {
         if self.kernel.ledger.webhooks().webhook(recipient).await?.is_none() {
             return Ok(None);
         }
-        let written = Written { recipient: recipient.to_string(), body };
+        let written = Written { recipient: recipient.to_string(), body, instruction };
         let id = random_uuid(&*self.kernel.entropy);
         let sealed = self.seal_beside(about, &call_bound(id), &written).await?;
         let (occasion, channel) = (occasion.to_owned(), Channel::Webhook);
@@ -213,7 +228,9 @@ impl NotificationsService {
             return Attempt::Failed { problem: format!("gave up: {last}") };
         }
         let reply: Reply = match self.notice_of_call(record, sealed).await {
-            Ok(Some((notice, webhook))) => {
+            Ok(Call::Paused) => Answer::Later(PAUSED.into()).into(),
+            Ok(Call::Ready(ready)) => {
+                let (notice, webhook) = *ready;
                 let reply = caller.exchange(&notice).await;
                 if reply.is_gone
                     && let Err(error) = self.end_webhook(&webhook).await
@@ -222,7 +239,7 @@ impl NotificationsService {
                 }
                 reply
             }
-            Ok(None) => Answer::Never("the webhook was removed".into()).into(),
+            Ok(Call::Unwanted) => Answer::Never("the webhook was removed".into()).into(),
             Err(error) if error.is_transient() => {
                 setback::note(
                     format_args!("the webhook delivery {} could not be read", record.id),
@@ -256,16 +273,15 @@ impl NotificationsService {
         Ok(())
     }
 
-    /// The call, and the webhook that its recipient has now; `None` if they want none any more.
     async fn notice_of_call(
         &self,
         record: &MessageRecord,
         sealed: &[u8],
-    ) -> Result<Option<(Notice, WebhookRecord)>, ServiceError> {
+    ) -> Result<Call, ServiceError> {
         let key = self.kernel.vault.existing_key(record.about).await?;
         let written: Written = open_beside(&key, record.about, &call_bound(record.id), sealed)?;
         let Some(recipient) = Thumbprint::from_base64url(&written.recipient) else {
-            return Ok(None);
+            return Ok(Call::Unwanted);
         };
         let recipient = match self.identity.latest_key(recipient).await {
             // A service account has no key.
@@ -273,7 +289,11 @@ impl NotificationsService {
             latest => latest?.key.thumbprint(),
         };
         let Some(webhook) = self.kernel.ledger.webhooks().webhook(recipient).await? else {
-            return Ok(None);
+            return Ok(Call::Unwanted);
+        };
+        let Some(outdated) = Box::pin(self.outdated_part(written.instruction.as_ref())).await?
+        else {
+            return Ok(Call::Paused);
         };
         let Registered { url, secret } = self.open_webhook(&webhook).await?;
         let notice = |secret| Notice {
@@ -281,9 +301,11 @@ impl NotificationsService {
             at: self.kernel.now(),
             url,
             secret,
-            body: written.body,
+            body: outdated.remove_from_webhook(written.body),
         };
-        Ok(Secret::parse(&secret).map(notice).map(|notice| (notice, webhook)))
+        Ok(Secret::parse(&secret)
+            .map(notice)
+            .map_or(Call::Unwanted, |notice| Call::Ready(Box::new((notice, webhook)))))
     }
 }
 

@@ -205,7 +205,7 @@ impl PortalService {
                 let is_active =
                     accounts.iter().any(|it| it.id == draft.account && it.token_digest.is_some());
                 let call = if is_active {
-                    self.notifications.call_with(about, to, event.body()).await?
+                    self.notifications.call_with(about, to, event.body(), None).await?
                 } else {
                     None
                 };

@@ -21,6 +21,7 @@ use crate::{
     ServiceError,
     clearance::recall::disposition_in,
     notifications::{
+        instruction::Act,
         members::link_in,
         notices::{named, release_link},
         outbox::Recipient,
@@ -329,8 +330,14 @@ impl ReleasesService {
     ) -> Result<Vec<NewMessage>, ServiceError> {
         let ((occasion, subject, instructions), copies) =
             (wording(change), [(release, submissions)]);
+        let act = match change.restriction {
+            None => Some(Act::Use),
+            Some(restriction) => {
+                (restriction.deletes() && !change.is_deferred).then_some(Act::Delete)
+            }
+        };
         let call =
-            self.notifications.call_about((release.id, occasion), recipient, &copies).await?;
+            self.notifications.call_about((release.id, occasion), recipient, &copies, act).await?;
         let mut messages = Vec::from_iter(call);
         if let Some(person) = self.kernel.key(recipient).await?.person
             && let Some(profile) = self.identity.profile(person).await?
@@ -361,7 +368,7 @@ impl ReleasesService {
                 named(&copies),
                 release_link(release)
             );
-            let to = Recipient::person(person, profile);
+            let to = Recipient::person(person, profile).instructed(act.map(|it| it.on(&copies)));
             messages.push(
                 self.notifications
                     .message_of(release.id, occasion, to, (subject.to_owned(), body))
