@@ -221,7 +221,7 @@ fn forget(arguments: &ForgetArguments, output: &Output) -> Result<ExitCode, Fail
     if !arguments.yes {
         return Err(Failure::usage(
             "this permanently erases the member's name and e-mail address, after which they cannot review and their \
-             work cannot be reviewed; run it again with --yes",
+             work cannot be reviewed; a key whose roles single sign-on manages is suspended permanently; run it again with --yes",
         ));
     }
     let path = format!("/api/v1/keys/{key}/person");

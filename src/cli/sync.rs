@@ -107,7 +107,7 @@ fn print(synced: &Synced, arguments: &Arguments, output: &Output) {
     match &synced.witnessed_at {
         Some(at) => output.line(format_args!("  a witness last cosigned this checkpoint at {at}")),
         None => output
-            .line("  no witness cosigned this checkpoint, so there is no proof that it is recent"),
+            .line("  no witness in your trust policy cosigned this checkpoint, so there is no proof that it is recent"),
     }
     output.json(synced);
 }

@@ -255,7 +255,7 @@ fn describe(folder: &Path, listed: Listed) -> Result<(TaskDraftRequest, Vec<Sour
         {
             return Err(unusable(
                 absent,
-                "there is no such file; if the cell is meant as text, end it with a period",
+                "there is no such file; if the cell is meant as text, write several words and end it with a period",
             ));
         }
         for entry in Selection::with_ignored().walk(&named, None, &mut LeftOut::default())? {

@@ -44,6 +44,7 @@ async fn user_info_supplies_groups_that_the_id_token_leaves_out() {
             Some(program) => {
                 assert_eq!(answer.status(200).json()["invitation"]["program"], program)
             }
+            None if !is_same_subject => drop(answer.refused(super::UNAVAILABLE)),
             None => drop(answer.refused(NOTHING)),
         }
     }

@@ -162,7 +162,16 @@ async fn a_suspension_reaches_invitations_and_replacements_but_no_role_that_the_
     server.revoke(&admin, &auditor, "left-program").await.refused(SUSPENDED);
     require(&server, &admin, Value::Null).await.refused(SUSPENDED);
     server.get("/api/v1/submissions").by(&auditor).send().await.status(200);
-    server.send(&hold_acknowledged(&server, &custodian, held).await, &custodian).await.status(201);
+    let logged = server
+        .send(&hold_acknowledged(&server, &custodian, held).await, &custodian)
+        .await
+        .status(201)
+        .json();
+    let entry = format!("/api/v1/entries/{}", logged["index"]);
+    server.get(&entry).by(&custodian).send().await.status(200);
+    server.get(&entry).by(&officer).send().await.refused(SUSPENDED);
+    server.get("/api/v1/holds").by(&officer).send().await.refused(SUSPENDED);
+    server.get("/api/v1/holds?mine=true").by(&custodian).send().await.status(200);
     server.revoke(&officer, &officer, "left-program").await.status(201);
     fsck(server).await;
 }
@@ -329,4 +338,31 @@ async fn a_suspended_consumer_sees_only_earlier_releases() {
     assert!(listed.contains("earlier") && !listed.contains("later"), "{listed}");
     sign_in(server, lab, &[Role::Consumer]).await;
     get("/later/members").await.status(200);
+}
+
+#[tokio::test]
+async fn erasing_a_person_suspends_the_keys_that_a_sign_in_could_have_suspended() {
+    let server = start().await;
+    for (role, is_linked, is_suspended) in [
+        (Role::Reviewer, false, true),
+        (Role::Consumer, true, true),
+        (Role::Consumer, false, false),
+        (Role::Auditor, false, false),
+    ] {
+        let member = server.person(&[role.as_str()], &format!("{}@example.org", new_id())).await;
+        assert!(!is_linked || sign_in(&server, &member, &[role]).await);
+        let key = member.thumbprint().to_string();
+        server
+            .delete(format!("/api/v1/keys/{key}/person"))
+            .by(&server.admin)
+            .send()
+            .await
+            .status(204);
+        assert_eq!(
+            status(&server).await["suspended"].to_string().contains(&key),
+            is_suspended,
+            "{role:?}"
+        );
+    }
+    fsck(server).await;
 }

@@ -24,14 +24,21 @@ pub(super) fn listed(claims: &MoreClaims, name: &str) -> Option<BTreeSet<String>
     }
 }
 
+/// Whether the token only says where to find the claim.
+pub(super) fn is_referenced(token: &MoreClaims, name: &str) -> bool {
+    token.0.get(CLAIM_NAMES).is_some_and(|names| names.get(name).is_some())
+}
+
 /// What the operator can do about an ID token without the claim.
 pub(super) fn advice(token: &MoreClaims, name: &str) -> &'static str {
-    match token.0.get(CLAIM_NAMES).and_then(|names| names.get(name)) {
-        Some(_) => {
+    match is_referenced(token, name) {
+        true => {
             "it sent a reference instead, as Microsoft Entra ID does beyond 200 groups; have it \
              send app roles, or only the groups assigned to this application"
         }
-        None => "if the user is in a group, check scopes, groups_claim and the provider's settings",
+        false => {
+            "if the user is in a group, check scopes, groups_claim and the provider's settings"
+        }
     }
 }
 

@@ -362,13 +362,28 @@ impl Oidc {
             true => None,
             false => {
                 let fetch = self.provider.fetch();
-                user_info::ask(fetch, &metadata, answer.access_token(), claims.subject()).await
+                match user_info::ask(fetch, &metadata, answer.access_token(), claims.subject())
+                    .await
+                {
+                    // Unknown groups must not count as none, which would suspend the user's keys.
+                    Err(error) if listed.is_none() => {
+                        return Err(OidcError::Exchange(format!(
+                            "UserInfo gave no groups: {error}"
+                        )));
+                    }
+                    info => info.unwrap_or_default(),
+                }
             }
         };
         let listed = listed.or_else(|| groups::listed(info.as_ref()?.additional_claims(), claim));
         if listed.is_none() {
             let advice = groups::advice(claims.additional_claims(), claim);
             tracing::warn!(claim, advice, "the identity provider sent no groups claim");
+            if groups::is_referenced(claims.additional_claims(), claim) {
+                return Err(OidcError::Exchange(format!(
+                    "the provider listed no groups: {advice}"
+                )));
+            }
         }
         let (email, unverified) = address.completed(info.as_ref()).sorted(self.trusts_addresses);
         let vouched = VouchedFor {

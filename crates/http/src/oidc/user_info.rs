@@ -14,22 +14,18 @@ use super::{
 
 pub(super) type UserInfo = UserInfoClaims<MoreClaims, CoreGenderClaim>;
 
-/// `None` if the provider has no such endpoint, or it fails. Then the ID token alone counts, and the next
-/// sign-in asks again.
+/// `None` if the provider has no such endpoint.
 pub(super) async fn ask(
     fetch: &Fetch,
     metadata: &Metadata,
     token: &AccessToken,
     subject: &SubjectIdentifier,
-) -> Option<UserInfo> {
-    let endpoint = metadata.userinfo_endpoint()?;
-    match request(fetch, endpoint.as_str(), token, subject).await {
-        Ok(info) => Some(info),
-        Err(error) => {
-            tracing::warn!(error, "the identity provider's UserInfo cannot be used");
-            None
-        }
-    }
+) -> Result<Option<UserInfo>, String> {
+    let Some(endpoint) = metadata.userinfo_endpoint() else { return Ok(None) };
+    let info = request(fetch, endpoint.as_str(), token, subject).await;
+    info.map(Some).inspect_err(|error| {
+        tracing::warn!(error, "the identity provider's UserInfo cannot be used")
+    })
 }
 
 /// An answer about another subject is refused.

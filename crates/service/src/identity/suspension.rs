@@ -110,6 +110,33 @@ impl IdentityService {
         Ok(())
     }
 
+    /// Call this before erasing a person: afterwards, no sign-in can be matched to their keys, so none could suspend them.
+    pub(crate) async fn suspend_before_erasure(
+        &self,
+        person: Uuid,
+        keys: &[KeyRecord],
+    ) -> Result<(), ServiceError> {
+        let restrictions = &self.kernel.restrictions;
+        for record in
+            keys.iter().filter(|it| it.revoked.is_none() && !restrictions.is_suspended(it))
+        {
+            let mut missing_roles = restrictions.managed_roles(&record.program);
+            missing_roles.retain(|role| record.roles.contains(*role));
+            let Some(store) = self.kernel.ledger.sign_ins().filter(|_| !missing_roles.is_empty())
+            else {
+                continue;
+            };
+            if missing_roles.iter().copied().any(is_staff_role)
+                || store.last_sign_in(person, &record.program).await?.is_some()
+            {
+                let _changing = restrictions.changing.lock().await;
+                let key = KeyId(record.key.thumbprint());
+                self.change_access(vec![AccessChange::KeySuspended { key, missing_roles }]).await?;
+            }
+        }
+        Ok(())
+    }
+
     /// Call this before replacing a key: its replacement inherits only a suspension that names this very key.
     pub(super) async fn record_inherited_suspension(
         &self,

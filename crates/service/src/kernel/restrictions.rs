@@ -245,6 +245,17 @@ impl Kernel {
         Ok(!is_confirmed || self.now() - last.at >= i64::from(hours) * 3600)
     }
 
+    /// Whether a restriction keeps the caller from using this role. A list that the role would widen must then be refused, since
+    /// its reader would take the shorter one for complete.
+    pub(crate) async fn is_denied_role(
+        &self,
+        caller: &KeyRecord,
+        role: Role,
+    ) -> Result<bool, ServiceError> {
+        Ok(self.restrictions.of(caller).is_some()
+            && self.key(caller.key.thumbprint()).await?.roles.contains(role))
+    }
+
     pub(crate) fn restricted(&self, restriction: Restriction, action: Action) -> ServiceError {
         let says = match restriction {
             Restriction::Suspended => {

@@ -444,6 +444,11 @@ impl LegalService {
         let (records, reader) = if places.is_ok() && which == Holds::Visible {
             (self.kernel.ledger.legal().holds_in(program, before, HOLDS_MAX).await?, None)
         } else {
+            if which == Holds::Visible
+                && self.kernel.is_denied_role(caller, attestry_store::ledger::Role::Legal).await?
+            {
+                places?;
+            }
             self.kernel.authorize(Some(caller), Action::AnswerHold, Thing::Key(caller))?;
             let holder = caller.key.thumbprint();
             let named =

@@ -270,6 +270,7 @@ impl LegalService {
     /// Deletes what the ledger has of a person: address, invitations, provider identities and links to keys.
     pub(super) async fn forget_person(&self, person: Uuid) -> Result<(), ServiceError> {
         let keys = self.kernel.ledger.people().keys_of(person).await?;
+        Box::pin(self.identity.suspend_before_erasure(person, &keys)).await?;
         self.kernel.ledger.people().forget_person(person).await?;
         keys.iter().for_each(|key| self.kernel.forget_key(key.key.thumbprint()));
         Ok(())

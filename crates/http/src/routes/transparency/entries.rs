@@ -174,7 +174,7 @@ async fn require_reader(
     if !statement.header().content_type.is_sealed() {
         return Ok(app.service.authorize(None, Action::ReadLog, Thing::Log)?);
     }
-    may_read_entries(app, request).await
+    require_member(app, Some(statement), request).await
 }
 
 /// Entries are for everybody if the rules say so, else for members.
@@ -182,11 +182,24 @@ pub(in crate::routes) async fn may_read_entries(
     app: &AppState,
     request: Request,
 ) -> Result<(), Problem> {
+    require_member(app, None, request).await
+}
+
+async fn require_member(
+    app: &AppState,
+    statement: Option<&SignedStatement>,
+    request: Request,
+) -> Result<(), Problem> {
     if app.service.authorize(None, Action::ReadEntries, Thing::Log).is_ok() {
         return Ok(());
     }
     let (mut parts, _body) = request.into_parts();
     let caller = Caller::from_request_parts(&mut parts, app).await?;
+    // Restricted staff can still acknowledge a legal hold, and need its receipt.
+    let is_own = statement.is_some_and(|it| it.header().issuer == caller.key.key.thumbprint());
+    if is_own && app.service.key_restriction(&caller.key).is_some() {
+        return Ok(());
+    }
     Ok(app.service.authorize(Some(&caller.key), Action::ReadEntries, Thing::Log)?)
 }
 

@@ -74,11 +74,15 @@ pub(crate) async fn list(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
     let before = LeafIndex(page.before.unwrap_or(u64::MAX));
-    let holds = app.service.holds(key, Holds::Visible, before).await?;
+    // The page's banner explains a restriction, and a restricted officer may still be a custodian.
+    let which = if app.service.key_restriction(key).is_some() {
+        Holds::NamingCaller
+    } else {
+        Holds::Visible
+    };
+    let holds = app.service.holds(key, which, before).await?;
     let older = match holds.last().map(|last| last.record.placed) {
-        Some(last) if !app.service.holds(key, Holds::Visible, last).await?.is_empty() => {
-            Some(last.0)
-        }
+        Some(last) if !app.service.holds(key, which, last).await?.is_empty() => Some(last.0),
         _ => None,
     };
     Ok(f.show(&HoldsPage { f: &f, may_place: may_place(&app, key), holds, older }))
