@@ -112,14 +112,18 @@ impl Browser {
     }
 
     fn call(&self, method: Method, path: &str, body: Value) -> Value {
+        let value = self.try_call(method, path, &body);
+        assert!(value.get("error").is_none(), "{path}: {value}");
+        value
+    }
+
+    fn try_call(&self, method: Method, path: &str, body: &Value) -> Value {
         let url = format!("{}{path}", self.session);
         let request = self.client.request(method, &url);
-        let request = if body.is_null() { request } else { request.json(&body) };
+        let request = if body.is_null() { request } else { request.json(body) };
         let answer = self.block_on(async { request.send().await?.bytes().await });
         let mut answer: Value = serde_json::from_slice(&answer.unwrap()).unwrap();
-        let value = answer["value"].take();
-        assert!(value.get("error").is_none(), "{url}: {value}");
-        value
+        answer["value"].take()
     }
 
     pub fn open(&self, url: &str) {
@@ -173,7 +177,11 @@ impl Browser {
     }
 
     fn on(&self, selector: &str, action: &str, what: Value) {
-        self.call(Method::POST, &format!("{}/{action}", self.element(selector)), what);
+        // The page may redraw the element between the driver's two requests.
+        let attempt =
+            |_| self.try_call(Method::POST, &format!("{}/{action}", self.element(selector)), &what);
+        let done = (0..5).map(attempt).find(|it| it["error"] != "stale element reference");
+        assert!(done.as_ref().is_some_and(|it| it.get("error").is_none()), "{selector}: {done:?}");
     }
 
     /// The driver's path of the first element that matches.
