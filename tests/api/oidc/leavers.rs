@@ -123,7 +123,9 @@ async fn a_suspended_key_can_only_look_after_its_own_work() {
 #[tokio::test]
 async fn a_suspension_reaches_invitations_and_replacements_but_no_role_that_the_provider_does_not_manage()
  {
-    let server = start().await;
+    // On this server, only members may read entries.
+    let server = Server::start().await;
+    manage_roles(&server);
     let admin = server.person(&["admin"], "admin@example.org").await;
     let officer = server.person(&["legal"], "officer@example.org").await;
     let auditor = server.person(&["auditor"], "auditor@example.org").await;
@@ -326,7 +328,7 @@ async fn a_suspended_consumer_sees_only_earlier_releases() {
     let (server, lab) = (&scene.server, &scene.consumer);
     let admin = server.person(&["admin"], "eve@example.org").await;
     let get = async |path: &str| server.get(format!("{RELEASES}{path}")).by(lab).send().await;
-    scene.cleared().await;
+    let lineage = format!("/api/v1/submissions/{}/lineage", scene.cleared().await.id);
     scene.create(&admin, "earlier", "evaluation").await.status(201);
     sign_in(server, lab, &[]).await;
     scene.create(&admin, "later", "evaluation").await.status(201);
@@ -334,8 +336,13 @@ async fn a_suspended_consumer_sees_only_earlier_releases() {
     for path in ["/later", "/later/members", "/earlier/content"] {
         get(path).await.refused(SUSPENDED);
     }
-    let listed = get("").await.status(200).json().to_string();
-    assert!(listed.contains("earlier") && !listed.contains("later"), "{listed}");
+    for path in [RELEASES, &lineage] {
+        let listed = server.get(path).by(lab).send().await.status(200).json().to_string();
+        assert!(listed.contains("earlier") && !listed.contains("later"), "{listed}");
+    }
+    let officer = server.person(&["legal", "consumer"], "both@example.org").await;
+    sign_in(server, &officer, &[]).await;
+    server.get(&lineage).by(&officer).send().await.refused(SUSPENDED);
     sign_in(server, lab, &[Role::Consumer]).await;
     get("/later/members").await.status(200);
 }

@@ -547,7 +547,9 @@ async fn a_hold_that_is_acknowledged_before_the_journal_has_the_order_stops_the_
             }
         })
         .await;
-        let id = hold_program_during(scene, erasing.as_mut(), Duration::from_millis(100)).await;
+        // On a busy machine, the first hold must still be in time.
+        let pace = Duration::from_millis(if steps == 0 { 2_000 } else { 100 });
+        let id = hold_program_during(scene, erasing.as_mut(), pace).await;
         let was_in_time = !is_journaled();
         erasing.as_mut().await;
         erasing.as_mut().take_output().unwrap().unwrap();

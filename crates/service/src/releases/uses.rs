@@ -254,9 +254,20 @@ impl ReleasesService {
         let not_found = || no_submission(submission);
         let record = self.kernel.ledger.submission(submission).await?.ok_or_else(not_found)?;
         let holder = self.whose_uses(caller, &record.program).map_err(|_| not_found())?;
+        if self.kernel.is_denied_role(caller, attestry_store::ledger::Role::Legal).await? {
+            self.kernel.authorize(
+                Some(caller),
+                Action::ReadUses,
+                Thing::Program(&record.program),
+            )?;
+        }
+        let suspended_at = self.kernel.restrictions.suspended_at(caller);
         let uses = self.kernel.ledger.uses();
         let mut releases = Vec::new();
         for release in uses.releases_with(submission, RELEASES_MAX).await? {
+            if suspended_at.is_some_and(|at| at < release.index) {
+                continue;
+            }
             let arrivals = uses.arrivals(release.id, holder, USES_MAX).await?;
             releases.push(ReleaseOf { release, arrivals });
         }
