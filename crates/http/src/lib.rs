@@ -23,6 +23,7 @@ mod refresh;
 pub mod routes;
 pub mod server;
 pub mod session;
+mod tls;
 #[doc(hidden)]
 pub mod witness;
 

@@ -4,17 +4,18 @@
 use std::{
     io,
     net::{SocketAddr, TcpListener},
-    path::{Path, PathBuf},
+    path::PathBuf,
     time::Duration,
 };
 
+use attestry_platform::clock::SystemClock;
 use axum::Router;
-use axum_server::{
-    Handle,
-    tls_rustls::{RustlsAcceptor, RustlsConfig},
-};
+use axum_server::{Handle, tls_rustls::RustlsAcceptor};
 
-use super::connections::{self, Connections};
+use super::{
+    connections::{self, Connections},
+    tls::ServerCertificate,
+};
 
 /// How long requests may go on after the signal to stop.
 const GRACE: Duration = Duration::from_secs(20);
@@ -79,7 +80,7 @@ pub enum ListenError {
 /// A bound socket and what to speak on it.
 pub struct Listener {
     socket: TcpListener,
-    tls: Option<RustlsConfig>,
+    tls: Option<ServerCertificate>,
     address: SocketAddr,
     /// Whether a connection's other end is the caller, not a proxy.
     direct: bool,
@@ -89,9 +90,15 @@ async fn tls_for(
     address: SocketAddr,
     tls: Option<&TlsFiles>,
     trusted_proxy: bool,
-) -> Result<Option<RustlsConfig>, ListenError> {
+) -> Result<Option<ServerCertificate>, ListenError> {
     match tls {
-        Some(files) => load(&files.certificate, &files.key).await.map(Some),
+        Some(files) => {
+            ServerCertificate::load(files).await.map(Some).map_err(|source| ListenError::Tls {
+                certificate: files.certificate.clone(),
+                key: files.key.clone(),
+                source,
+            })
+        }
         None if trusted_proxy || address.ip().is_loopback() => Ok(None),
         None => Err(ListenError::PlainBeyondLoopback { address }),
     }
@@ -143,7 +150,7 @@ impl Listener {
         format!("{scheme}://{}", self.address)
     }
 
-    /// Serves until `stop` resolves, then lets requests finish for a while.
+    /// Serves until `stop` resolves, then lets requests finish for a while. Reloads the TLS certificate when its files change.
     ///
     /// # Errors
     /// [`ListenError::Serve`].
@@ -168,22 +175,15 @@ impl Listener {
         let service = router.into_make_service();
         let served = match self.tls {
             Some(tls) => {
-                server.acceptor(RustlsAcceptor::new(tls).acceptor(connections)).serve(service).await
+                let acceptor = RustlsAcceptor::new(tls.config()).acceptor(connections);
+                // Dropping the set ends the task, even if this future is canceled.
+                let mut reloader = tokio::task::JoinSet::new();
+                reloader.spawn(tls.watch(SystemClock));
+                server.acceptor(acceptor).serve(service).await
             }
             None => server.acceptor(connections).serve(service).await,
         };
         watcher.abort();
         served.map_err(ListenError::Serve)
     }
-}
-
-async fn load(certificate: &Path, key: &Path) -> Result<RustlsConfig, ListenError> {
-    // Both providers may be compiled in; an installed one is used, so a second call changes
-    // nothing.
-    let _installed = rustls::crypto::aws_lc_rs::default_provider().install_default();
-    RustlsConfig::from_pem_file(certificate, key).await.map_err(|source| ListenError::Tls {
-        certificate: certificate.into(),
-        key: key.into(),
-        source,
-    })
 }
