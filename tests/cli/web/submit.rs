@@ -1,6 +1,7 @@
 //! Submitting in the browser, from a new service to a release, within the budget of pages, inputs and words.
 
 use std::{
+    collections::BTreeMap,
     fs,
     io::{Cursor, Read as _, Write as _},
     path::Path,
@@ -68,6 +69,21 @@ book.save(budget)
 const CONFIDENTIAL: [&str; 7] =
     ["quillmere", "zentrava", "halvorix", "odalys", "brennecke", "haggle", "rebate"];
 
+/// Answers that are typed on the page or in the invitation, and that the page says consumers do not receive.
+const PRIVATE: [&str; 6] =
+    ["lease memo", "cara mendes", "cara@example.org", "dana roe", "managing partner", "2025-06-02"];
+
+const RUBRIC: &str = "Gives a reason (2 points)";
+/// What the optional rubric adds to the budget: its table, and the names of its two files.
+const RUBRIC_WORDS: u64 = 16;
+
+/// A signed submission, and what its page said that consumers receive.
+struct Signed {
+    id: String,
+    /// Each path, and whether it is marked as containing typed text.
+    files: BTreeMap<String, bool>,
+}
+
 /// Counts the steps that are opened, the controls that are used, and the words that are visible at any time. Findings and the
 /// declaration are left out. Consenting to the upload is an input too.
 const COUNT: &str = "
@@ -128,7 +144,7 @@ fn leave(site: &Site, step: &str, next: &str) {
 }
 
 /// Fills in the first step up to the employer.
-fn describe(site: &Site, scene: &Scene, client: &str) {
+fn describe(site: &Site, scene: &Scene, client: &str, rubric: Option<&str>) {
     let (memo, budget) = (scene.path(&format!("{client} memo.docx")), scene.path("budget.xlsx"));
     let python = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/.tools/venv/bin/python");
     let made =
@@ -139,6 +155,11 @@ fn describe(site: &Site, scene: &Scene, client: &str) {
     site.browser.run(COUNT);
     site.fill_in("title", &format!("Lease memo for {client}"));
     site.fill_in("request", &format!("Please advise {client} on the lease."));
+    if let Some(rubric) = rubric {
+        site.keys("#extras > summary", ENTER);
+        site.fill_in("criteria", rubric);
+        site.browser.click("#extras > summary");
+    }
     site.browser.write("#deliverable-files", &format!("{}\n{}", memo.display(), budget.display()));
     says(site, "budget.xlsx");
     site.fill_in("hours", "6,5");
@@ -176,8 +197,12 @@ fn consent(site: &Site) {
     site.browser.run("return count()");
 }
 
-/// Signs, checks the counts against their limits, and returns the submission's ID.
-fn sign(site: &Site, limits: [u64; 3]) -> String {
+/// Signs, and checks the counts against their limits.
+fn sign(site: &Site, limits: [u64; 3]) -> Signed {
+    let listed = site.browser.run(
+        "return Object.fromEntries([...document.querySelectorAll('#released-files li')]
+             .map(it => [it.querySelector('bdi').textContent, it.textContent.includes('you typed')]))",
+    );
     site.keys("#sign", ENTER);
     site.shows("Submitted");
     let counts: [u64; 3] = serde_json::from_value(site.browser.run("return count()")).unwrap();
@@ -186,11 +211,12 @@ fn sign(site: &Site, limits: [u64; 3]) -> String {
     assert!(counts.iter().zip(limits).all(|(count, limit)| *count <= limit), "{counts:?}");
     let pdf = "return fetch(document.getElementById('signed-copy').href).then(it => it.headers.get('content-type'))";
     assert_eq!(site.browser.text(pdf), "application/pdf");
-    site.browser.text("return document.getElementById('next').pathname.split('/').pop()")
+    let id = site.browser.text("return document.getElementById('next').pathname.split('/').pop()");
+    Signed { id, files: serde_json::from_value(listed).unwrap() }
 }
 
-fn first_submission(site: &Site, scene: &Scene) -> String {
-    describe(site, scene, "Quillmere");
+fn first_submission(site: &Site, scene: &Scene) -> Signed {
+    describe(site, scene, "Quillmere", Some(RUBRIC));
     site.fill_in("party", "employer");
     site.fill_in("party-name", "Halvorix");
     site.fill_in("end-client", "undisclosed");
@@ -229,13 +255,13 @@ fn first_submission(site: &Site, scene: &Scene) -> String {
     leave(site, "employer", "About this work");
     consent(site);
     site.is_sound("submit-check");
-    let id = sign(site, [6, 30, 1000]);
+    let signed = sign(site, [6, 30 + 1, 1000 + RUBRIC_WORDS]);
     site.is_sound("submit-done");
-    id
+    signed
 }
 
-fn next_submission(site: &Site, scene: &Scene) -> String {
-    describe(site, scene, "Zentrava");
+fn next_submission(site: &Site, scene: &Scene) -> Signed {
+    describe(site, scene, "Zentrava", None);
     says(site, "Halvorix");
     site.fill_in("party", "0");
     site.fill_in("end-client", "none");
@@ -307,8 +333,8 @@ fn two_submissions_with_client_names_are_cleared_and_released_without_them() {
     let site = Site::with_passkeys(&scene);
     site.enroll(invited["link"].as_str().unwrap());
 
-    let ids = [first_submission(&site, &scene), next_submission(&site, &scene)];
-    for id in &ids {
+    let signed = [first_submission(&site, &scene), next_submission(&site, &scene)];
+    for Signed { id, .. } in &signed {
         let custody =
             || scene.run("rosa", &["custody", id, "--purpose", "review"]).exits(DONE).json();
         let summary = |kind: &str| {
@@ -341,8 +367,24 @@ fn two_submissions_with_client_names_are_cleared_and_released_without_them() {
     // The memos have a client's name in two runs.
     assert!(!release.contains("we advise quil") && !release.contains("we advise zent"));
 
+    for Signed { id, files } in &signed {
+        let released = names(&folder.join("submissions").join(id));
+        assert_eq!(Vec::from_iter(files.keys().cloned()), released);
+        for (path, is_marked) in files {
+            let text = read(&format!("submissions/{id}/{path}"));
+            let is_typed = text.contains("please advise") || text.contains("gives a reason");
+            assert_eq!(*is_marked, is_typed, "{path}");
+        }
+    }
+    for path in ["request/prompt/request.txt", "request/rubric/criteria.txt"] {
+        assert_eq!(signed[0].files.get(path), Some(&true), "{path}");
+    }
+    for answer in PRIVATE {
+        assert!(!release.contains(answer), "{answer} is in the release");
+    }
+
     let prepared = prepared_submission(&site, &scene);
-    for (id, omits) in [(&ids[0], false), (&prepared, true)] {
+    for (id, omits) in [(&signed[0].id, false), (&prepared, true)] {
         let export = ["export", id, "--natives", "--out", &scene.at(&format!("{id}.zip"))];
         assert_eq!(scene.run("lena", &export).exits(DONE).json()["omits_originals"], omits);
     }

@@ -10,9 +10,10 @@ use attestry_proof::{
 
 const HEADING: &str = "what consumers receive";
 const EXPLANATION: &str = "\
-If this work is cleared and released, consumers receive both sets of files with their names, your public key with the
-times at which you signed, what the work is cleared for, and the facts below. You sign these facts too. Consumers do
-not receive your name, your e-mail address or any other answer, including everything that you typed above.";
+If this work is cleared and released, consumers receive every file of the request and the deliverable under its name,
+including the prompt, the rubric and any text extracted from them. They also receive your public key, the times at
+which you signed, what the work is cleared for, and the facts below. You sign these facts too. Consumers do not receive
+your name, your e-mail address, the title or your other answers, unless these appear in the files or their names.";
 
 /// The section that follows what is to be signed; empty if consumers get nothing of these payloads.
 pub(super) fn facts_section<'a>(

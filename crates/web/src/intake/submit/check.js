@@ -3,11 +3,12 @@
 
 import { ready } from "./anonymize.js";
 import { endClient, endClientName, partyName, refuse } from "./answers.js";
+import { EXTRACTED, originals } from "./choose.js";
 import { all, appendSome, at, messageOf, say } from "./dom.js";
 import { draft, finishSubmitted, isFinished, save, start } from "./draft.js";
 import { reasons } from "./findings.js";
 import { ask, askJson, element, hex, passes, place, problems, sendFiles, sending, sha256, typeset, whenSigning } from "./service.js";
-import { originalsOf } from "./state.js";
+import { ROLES, keyOf, originalsOf } from "./state.js";
 
 /** @typedef {import("./state.js").Prepared} Prepared */
 /** @typedef {{title: string, content: string, is_notice: boolean}} Text */
@@ -96,6 +97,32 @@ function documentOf({ title, content, is_notice: isNotice }) {
 }
 
 /**
+ * @param {Prepared["files"]} files
+ * @returns {Set<Prepared["files"][number]>} The copies of the pasted request and the typed rubric, and what was extracted from them.
+ */
+function madeFromTypedText(files) {
+  const keys = new Set(originals().filter(({ isPasted }) => isPasted).map(keyOf));
+  const copies = files.filter(({ original }) => keys.has(original ?? ""));
+  // As `is_extracted_from` in crates/task/src/paths.rs: the criteria of all rubric files share one JSON file.
+  const isExtractedFrom = (/** @type {string} */ path, /** @type {string} */ source) => {
+    return path.endsWith(".json") ? source.startsWith("rubric/") : path === source.replace(/\.txt$/, " (extracted from txt).txt");
+  };
+  const extracted = files.filter(({ role, path }) => role === "request" && EXTRACTED.test(path));
+  return new Set([...copies, ...extracted.filter(({ path }) => copies.some((copy) => isExtractedFrom(path, copy.path)))]);
+}
+
+/** @param {Prepared["files"]} files Lists them under their paths in a release, those with typed text first. */
+function showReleased(files) {
+  const typed = madeFromTypedText(files);
+  const others = ROLES.flatMap((role) => files.filter((file) => file.role === role && !typed.has(file)));
+  at("released-files").replaceChildren();
+  appendSome(at("released-files"), [...typed, ...others], (file) => {
+    const note = typed.has(file) ? [" ", element("strong", {}, `(${say("sign-consumers-typed")})`)] : [];
+    return element("li", {}, element("bdi", {}, `${file.role}/${file.path}`), ...note);
+  });
+}
+
+/**
  * @param {{statements: Statement[], rows: [string, string, string][]}} answer
  * @param {Prepared} prepared
  */
@@ -119,6 +146,7 @@ function render({ statements, rows }, { files }) {
     const value = parts.map((part, number) => (number % 2 === 1 ? element("code", {}, part) : part));
     return [element("dt", {}, label), element("dd", {}, ...value)];
   });
+  showReleased(files);
   all(at("for-consumers"), "dl")[0].replaceChildren(...facts);
   at("statements").replaceChildren(...statements.map(({ title, subject, sha256: digest, facts: signedFacts, bytes }) => {
     const payload = element("pre", { className: "payload", lang: "en", tabIndex: 0 }, bytes);

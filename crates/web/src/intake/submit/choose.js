@@ -10,7 +10,7 @@ import { ask, clearCorrected, element, form, place } from "./service.js";
 const PASTED = "request.txt";
 const TYPED = "criteria.txt";
 /** The text of a document, which is extracted again from each version. */
-const EXTRACTED = /^(prompt|rubric)\/.* \(extracted from \w+\)\.(txt|json)$/;
+export const EXTRACTED = /^(prompt|rubric)\/.* \(extracted from \w+\)\.(txt|json)$/;
 const UNITS = ["byte", "kilobyte", "megabyte", "gigabyte"];
 const LEFT_OUT = ["macos", "windows", "linux", "office", "editor", "ignored"];
 

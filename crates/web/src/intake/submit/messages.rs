@@ -20,7 +20,7 @@ const MESSAGES: &[&str] = &[
     "anonymize-busy", "anonymize-found", "anonymize-decide", "anonymize-scanned", "anonymize-large",
     "anonymize-empty", "anonymize-removed", "anonymize-omit", "anonymize-unchanged",
     "anonymize-other-stand-ins", "anonymize-reload", "anonymize-unlisted",
-    "submit-excluded", "end-client", "end-client-none", "end-client-undisclosed",
+    "submit-excluded", "end-client", "end-client-none", "end-client-undisclosed", "sign-consumers-typed",
     "place-sheet", "place-cell", "place-slide", "place-page", "place-paragraph", "place-line",
     "place-file-name", "place-header-footer", "place-picture-text", "place-form", "place-other",
     "place-tracked-changes", "place-comments", "place-hidden-content", "place-speaker-notes",
