@@ -88,10 +88,12 @@ def _servers(checks: Checks) -> list[Step]:
 def _clients(checks: Checks) -> list[Step]:
     installed = Step("client generators and dataset loaders", tools.deep_packages, [checks.python, checks.npm], slots=0)
     release = checks.tests("a release for the Python tests", "suite", ["cli::releases::"])
-    wheel = Step("Python wheel", packages.install_python_wheel, [installed, checks.compiled])
+    sdist = Step("Python source distribution", packages.build_python_sdist, [installed])
+    wheel = Step("Python wheel", packages.install_python_wheel, [sdist, checks.compiled])
     return [
         installed,
         release,
+        sdist,
         wheel,
         Step("all tests of the Python wheel", lambda context: packages.python_tests(context, ""), [wheel, release]),
         checks.tests("generated clients and loaders", "suite", ["--ignored", *NEED_CLIENTS], after=[wheel]),
@@ -200,7 +202,7 @@ GROUPS = {
     "faults": Group("500 fault schedules", _faults),
     "postgres": Group("all API tests on PostgreSQL, and more of them on a node", _postgres),
     "servers": Group("three nodes with nginx, MinIO and Vault", _servers, tools.SERVERS),
-    "clients": Group("the Python wheel, generated clients, Schemathesis and dataset loaders", _clients),
+    "clients": Group("the Python packages, generated clients, Schemathesis and dataset loaders", _clients),
     "browser-module": Group("builds the browser module, and repeats the journeys on it", _browser_module),
     "browsers": Group("the contractor's journey with the module in Firefox and WebKitGTK", _browsers, tools.BROWSERS),
     "archive": Group("builds the release archive, installs it and submits work", _archive, tools.RELEASE_LINTERS),

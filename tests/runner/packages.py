@@ -2,14 +2,17 @@
 
 import shutil
 import subprocess
+import zipfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from .paths import PROGRAM, ROOT, TARGET, TOOLS, VENV
 from .steps import Context, Failure
 
 PYTHON_PACKAGE = ROOT / "crates/python"
+DISTRIBUTIONS = TOOLS / "wheels"
 # The only release that had no PostgreSQL.
 FIRST_RELEASE = "3f05c2b"
 # The format version of each release.
@@ -27,13 +30,33 @@ def install_python_files(context: Context) -> None:
     context.run(VENV / "python", PYTHON_PACKAGE / "tests/install_metadata.py", site)
 
 
+def _require_license(package: Path, texts: list[bytes]) -> None:
+    if (ROOT / "LICENSE").read_bytes() not in texts:
+        raise Failure(f"{package.name} lacks the license text. Check license-files in crates/python/pyproject.toml.")
+
+
+def build_python_sdist(context: Context) -> None:
+    shutil.rmtree(DISTRIBUTIONS, ignore_errors=True)
+    context.run(VENV / "maturin", "sdist", "--manifest-path", PYTHON_PACKAGE / "Cargo.toml", "--out", DISTRIBUTIONS)
+
+
 def install_python_wheel(context: Context) -> None:
-    wheels = TOOLS / "wheels"
-    shutil.rmtree(wheels, ignore_errors=True)
-    build = ("--quiet", "--locked", "--profile", "demo", "--auditwheel", "skip", "--interpreter", VENV / "python")
-    context.run(VENV / "maturin", "build", *build, "--manifest-path", PYTHON_PACKAGE / "Cargo.toml", "--out", wheels)
+    """Builds the wheel from the source distribution, outside the checkout, so that a missing file fails the build."""
+    [sdist] = DISTRIBUTIONS.glob("*.tar.gz")
+    with TemporaryDirectory() as folder:
+        source = Path(folder)
+        # With the archive's fixed modification times, Cargo would reuse crates that it built from other sources.
+        context.run("tar", "-xzmf", sdist, "-C", source, "--strip-components", "1")
+        _require_license(sdist, [path.read_bytes() for path in source.glob("LICENSE")])
+        # Not --locked: the lock file is that of the whole workspace, and Cargo has to drop the unused packages from it.
+        build = ("--quiet", "--profile", "demo", "--auditwheel", "skip", "--interpreter", VENV / "python")
+        context.run(VENV / "maturin", "build", *build, "--target-dir", TARGET, "--out", DISTRIBUTIONS, cwd=source)
+    [wheel] = DISTRIBUTIONS.glob("*.whl")
+    with zipfile.ZipFile(wheel) as archive:
+        names = [name for name in archive.namelist() if name.endswith(".dist-info/licenses/LICENSE")]
+        _require_license(wheel, [archive.read(name) for name in names])
     options = ("--quiet", "--disable-pip-version-check", "--no-deps", "--force-reinstall")
-    context.run(VENV / "pip", "install", *options, *wheels.glob("*.whl"))
+    context.run(VENV / "pip", "install", *options, wheel)
 
 
 def python_types(context: Context) -> None:
