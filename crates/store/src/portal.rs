@@ -163,6 +163,12 @@ pub trait Portal: Send + Sync {
         now: i64,
     ) -> Answer<'_, (attestry_proof::key::Thumbprint, u64)>;
 
+    /// The key that issued an account's token, unless the token is older than that record.
+    #[doc(hidden)]
+    fn issuer_of(&self, account: Uuid) -> Answer<'_, Option<attestry_proof::key::Thumbprint>> {
+        Box::pin(async move { Ok(Some(self.inviter_for(account, i64::MAX).await?.0)) })
+    }
+
     /// The code digests of a person's unused invitations.
     fn invitations_to(&self, person: Uuid) -> Answer<'_, Vec<Hash>>;
 

@@ -373,3 +373,46 @@ async fn erasing_a_person_suspends_the_keys_that_a_sign_in_could_have_suspended(
     }
     fsck(server).await;
 }
+
+#[tokio::test]
+async fn a_leaver_keeps_no_invitation_or_portal_token_and_is_not_deprived_of_withdrawing() {
+    let server = start().await;
+    let leaver = server.person(&["admin", "contractor"], "leo@example.org").await;
+    let work = Work::attested(&server, &leaver).await;
+    let managed = Roles::new(vec![Role::Admin, Role::Contractor, Role::Legal]);
+    let everywhere = BTreeMap::from(["pilot", "main"].map(|it| (it.to_owned(), managed.clone())));
+    server.service.set_managed_roles(everywhere.clone());
+    let own = server.invite_person("main", &["legal"], "leo@example.org").await;
+    let colleagues = server.invite_person("main", &["legal"], "lena@example.org").await;
+    let account = server
+        .put("/api/v1/programs/pilot/service-accounts/portal")
+        .json(&json!({ "scopes": ["read"] }));
+    let account = account.by(&leaver).send().await.status(200).json();
+    let drafts = async || {
+        server.get("/api/v1/drafts").token(account["token"].as_str().unwrap()).send().await
+    };
+    let sign_in = async |granted: &BTreeMap<String, Roles>| {
+        let identity = ProviderIdentity {
+            issuer: "https://id.example".into(),
+            subject: "leo".into(),
+            email: Some("leo@example.org".into()),
+            name: None,
+        };
+        let known = server.service.key(leaver.thumbprint()).await.unwrap().person;
+        server.service.sign_in(&identity, granted, Some("pilot"), known).await.is_ok()
+    };
+    drafts().await.status(200);
+
+    assert!(!sign_in(&BTreeMap::new()).await);
+    server.try_enroll(&Member::new(), &own).await.status(403);
+    server.try_enroll(&Member::new(), &colleagues).await.status(201);
+    drafts().await.status(401);
+    server.revoke(&server.admin, &leaver, "left-program").await.status(400);
+    let payload =
+        withdrawal(server.service.policies().clauses(), work.id, Scope::Everything).to_bytes();
+    server.send(&Draft::new(&leaver, work.id, payload, server.now()), &leaver).await.status(201);
+
+    assert!(sign_in(&everywhere).await);
+    drafts().await.status(200);
+    fsck(server).await;
+}

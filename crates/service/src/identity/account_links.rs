@@ -45,16 +45,29 @@ impl IdentityService {
     ) -> Result<Vec<KeyRecord>, ServiceError> {
         let people = self.kernel.ledger.people();
         let mut found = Vec::new();
-        for program in people.programs("", u32::MAX).await? {
-            let address = self.alias(self.address_fingerprint(&program.name, email).await?).await?;
-            let Some(person) = people.person_by_address(address).await? else { continue };
+        for (program, person) in self.people_of_address(email).await? {
             let keys = people.keys_of(person).await?;
-            let newest = keys.into_iter().rfind(|key| key.program == program.name);
+            let newest = keys.into_iter().rfind(|key| key.program == program);
             if let Some(key) = newest
                 && self.is_recoverable(&key).await?
             {
                 found.push(key);
             }
+        }
+        Ok(found)
+    }
+
+    /// Each program that knows this address, with its record of the person.
+    pub(super) async fn people_of_address(
+        &self,
+        email: &str,
+    ) -> Result<Vec<(String, Uuid)>, ServiceError> {
+        let (people, mut found) = (self.kernel.ledger.people(), Vec::new());
+        for program in people.programs("", u32::MAX).await? {
+            let address = self.alias(self.address_fingerprint(&program.name, email).await?).await?;
+            found.extend(
+                people.person_by_address(address).await?.map(|person| (program.name, person)),
+            );
         }
         Ok(found)
     }

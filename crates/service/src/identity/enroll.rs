@@ -189,7 +189,7 @@ impl IdentityService {
     }
 
     /// Deletes the request that a member made for an invitation.
-    async fn withdraw_grant(&self, invitation: &Invitation) -> Result<(), ServiceError> {
+    pub(super) async fn withdraw_grant(&self, invitation: &Invitation) -> Result<(), ServiceError> {
         let Some(store) = self.kernel.ledger.governance() else { return Ok(()) };
         for request in self.requests(&invitation.program).await? {
             if request.act == ApprovedAct::Grant

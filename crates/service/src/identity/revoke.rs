@@ -51,6 +51,9 @@ impl IdentityService {
                 reason: "the revocation time must be between the key's enrollment and now".into(),
             });
         }
+        if by != thumbprint && reason == RevocationReason::LeftProgram {
+            self.require_nothing_to_withdraw(&record).await?;
+        }
         let mut conditions = Vec::new();
         if by != thumbprint {
             conditions = self.require_two_officers_besides(&record).await?;

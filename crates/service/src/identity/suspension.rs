@@ -107,6 +107,13 @@ impl IdentityService {
             self.cancel_outdated_invitations(*person, granted).await?;
             self.record_sign_in(*person, granted).await?;
         }
+        if let Some(email) = &identity.email {
+            for (_, person) in self.people_of_address(email).await? {
+                if !people.contains(&person) {
+                    self.cancel_outdated_invitations(person, granted).await?;
+                }
+            }
+        }
         Ok(())
     }
 
@@ -135,6 +142,21 @@ impl IdentityService {
             }
         }
         Ok(())
+    }
+
+    /// Refuses to revoke a suspended key that owns work. That would only take away its holder's right to withdraw.
+    pub(super) async fn require_nothing_to_withdraw(
+        &self,
+        record: &KeyRecord,
+    ) -> Result<(), ServiceError> {
+        let (ledger, all) = (&self.kernel.ledger, LeafIndex(u64::MAX));
+        if !self.kernel.restrictions.is_suspended(record)
+            || ledger.submissions_of(record.key.thumbprint(), all, 1).await?.is_empty()
+        {
+            return Ok(());
+        }
+        let reason = "this key is already suspended, and its holder needs it to withdraw their work; leave it as it is".into();
+        Err(ServiceError::Malformed { what: "the revocation", reason })
     }
 
     /// Call this before replacing a key: its replacement inherits only a suspension that names this very key.
@@ -166,7 +188,8 @@ impl IdentityService {
         Ok(())
     }
 
-    /// Cancels the invitations from earlier sign-ins whose roles are no longer granted, since they would enroll a new key.
+    /// Cancels the invitations that would enroll a key with a role that is no longer granted: those from earlier sign-ins,
+    /// and any for a staff role that the provider manages.
     async fn cancel_outdated_invitations(
         &self,
         person: Uuid,
@@ -182,8 +205,18 @@ impl IdentityService {
                 |role: &Role| granted.get(&open.program).is_some_and(|it| it.contains(*role));
             let is_from_sign_in = open.inviter.is_none()
                 && self.recorded_route(&open).await?.is_none_or(|it| it == LinkRoute::SingleSignOn);
+            let managed = self.kernel.restrictions.managed_roles(&open.program);
+            let is_withdrawn = |role: &Role| {
+                is_staff_role(*role) && open.roles.contains(*role) && !is_granted(role)
+            };
             if is_from_sign_in && !open.roles.as_slice().iter().all(is_granted) {
                 ledger.cancel_invitation(digest).await?;
+            } else if managed.iter().any(is_withdrawn) && ledger.cancel_invitation(digest).await? {
+                self.withdraw_grant(&open).await?;
+                tracing::info!(
+                    program = open.program,
+                    "an invitation was cancelled: single sign-on does not grant its role"
+                );
             }
         }
         Ok(())

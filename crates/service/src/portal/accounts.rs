@@ -204,12 +204,21 @@ impl PortalService {
     /// [`ServiceError::Unauthenticated`] or a failing store.
     pub(super) async fn service_account(&self, token: &str) -> Result<AccountRecord, ServiceError> {
         let found = self.store()?.account_with(token_digest(token)).await?;
-        found.ok_or_else(|| ServiceError::Unauthenticated {
-            reason:
-                "the service account token is unknown or was revoked; ask an administrator for \
-                     a new one"
-                    .into(),
-        })
+        let refusal = |state: &str| ServiceError::Unauthenticated {
+            reason: format!(
+                "the service account token {state}; ask an administrator for a new one"
+            ),
+        };
+        let account = found.ok_or_else(|| refusal("is unknown or was revoked"))?;
+        // The administrator who issued it has seen it.
+        self.kernel.refresh_restrictions().await?;
+        if self.kernel.restrictions.may_restrict(&account.program)
+            && let Some(issuer) = self.store()?.issuer_of(account.id).await?
+            && self.kernel.restrictions.is_suspended(&*self.kernel.key(issuer).await?)
+        {
+            return Err(refusal("was issued by a key that is now suspended"));
+        }
+        Ok(account)
     }
 
     pub(super) fn require_scope(

@@ -143,6 +143,16 @@ impl Portal for SqlLedger {
         .boxed()
     }
 
+    fn issuer_of(&self, account: Uuid) -> Answer<'_, Option<attestry_proof::key::Thumbprint>> {
+        const SQL: &str = "SELECT issued_by FROM service_accounts WHERE id = ?";
+        async move {
+            let key: Option<Vec<u8>> =
+                db::query_scalar(SQL).bind(bytes(account)).fetch_one(&self.readers).await?;
+            Ok(key.and_then(|key| Hash::from_slice(&key)).map(attestry_proof::key::Thumbprint))
+        }
+        .boxed()
+    }
+
     fn invitations_to(&self, person: Uuid) -> Answer<'_, Vec<Hash>> {
         const SQL: &str =
             "SELECT code_digest FROM invitations WHERE person = ? AND used_by IS NULL";
