@@ -99,6 +99,9 @@ fn it_agrees_with_the_running_service_and_changes_nothing() {
 fn it_names_the_store_that_is_missing() {
     let (directory, _) = Scene::new().killed();
     let at = |name: &str| directory.path().join(name);
+    let crashed = contents(directory.path());
+    assert!(failed(&doctor(&at("log"), &[])).is_empty());
+    assert!(at("log/ledger.db-shm").exists() && contents(directory.path()) == crashed);
     for (missing, checks) in [
         ("log.guard", &["guard"][..]),
         ("log/vault", &["vault"]),

@@ -32,13 +32,23 @@ macro_rules! rows {
 
 impl Inspector {
     pub async fn of_file(file: &Path) -> Result<Self, StoreError> {
-        let mut wal = file.as_os_str().to_owned();
-        wal.push("-wal");
-        // Even a read-only connection would create the write-ahead log of a closed database.
-        let options = SqliteConnectOptions::new()
-            .filename(file)
-            .read_only(true)
-            .immutable(!PathBuf::from(wal).exists());
+        let has = |suffix: &str| {
+            let mut name = file.as_os_str().to_owned();
+            name.push(suffix);
+            PathBuf::from(name).exists()
+        };
+        // Even a read-only connection would create the write-ahead log of a closed database, and rebuild the index of a
+        // crashed one's.
+        let mut options =
+            SqliteConnectOptions::new().filename(file).read_only(true).immutable(!has("-wal"));
+        if let Some(path) = file.to_str().filter(|_| has("-wal") && has("-shm")) {
+            let path = path
+                .replace('%', "%25")
+                .replace('?', "%3F")
+                .replace('#', "%23")
+                .replace('/', "%2F");
+            options = options.filename(format!("file:{path}?readonly_shm=1"));
+        }
         Ok(Self::Sqlite(SqliteConnection::connect_with(&options).await?))
     }
 

@@ -238,14 +238,38 @@ async fn single_sign_on(arguments: &Arguments) -> Checked {
     let unknown = BTreeSet::from_iter(
         provider.settings().grants.iter().map(|it| it.program.as_str()).filter(is_unknown),
     );
+    let is_ungranted =
+        |name: &&String| provider.settings().grants.iter().all(|it| it.program != **name);
+    let ungranted =
+        Vec::from_iter(programs.iter().flatten().filter(is_ungranted).map(String::as_str));
+    let exempt = if ungranted.is_empty() {
+        String::new()
+    } else {
+        format!(
+            "; no one who leaves is suspended in programs without a grant: {}",
+            ungranted.join(", ")
+        )
+    };
+    let is_exposed = reqwest::Url::parse(&base_url).is_ok_and(|url| {
+        let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
+        let is_local = host == "localhost"
+            || host.parse::<std::net::IpAddr>().is_ok_and(|it| it.is_loopback());
+        url.scheme() == "http" && !is_local
+    });
+    let unknown = Vec::from_iter(unknown).join(", ");
+    let issuer = &provider.settings().issuer;
     Ok(match begun {
-Ok(_) if !unknown.is_empty() => Verdict::Warning.because(
-format_args!("a [[grant]] names a program that does not exist: {}", Vec::from_iter(unknown).join(", ")),
-"Correct the name in the --oidc file, or open the program. A grant with a wrong name suspends no one who leaves.",
-),
+        Ok(_) if !unknown.is_empty() => Verdict::Warning.because(
+            format_args!("a [[grant]] names a program that does not exist: {unknown}"),
+            "Correct the name in the --oidc file, or open the program. A grant with a wrong name \
+             suspends no one who leaves.",
+        ),
+        Ok(_) if is_exposed => Verdict::Warning.because(
+            format_args!("members would sign in over plain HTTP, at {base_url}"),
+            "Serve HTTPS, and give that URL as --public-url.",
+        ),
         Ok(_) => Finding::ok(format_args!(
-            "{} publishes its keys; only a sign-in tests the client secret",
-            provider.settings().issuer
+            "{issuer} publishes its keys; only a sign-in tests the client secret{exempt}"
         )),
         Err(error) => Verdict::Failed.because(
             error,
