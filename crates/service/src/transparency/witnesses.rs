@@ -182,7 +182,8 @@ impl TransparencyService {
     ) -> Result<Result<(), WitnessError>, ServiceError> {
         let size = checkpoint.head.size;
         let mut old = covered;
-        for _ in 0..2 {
+        // Another of this witness's keys may be asked at the same time, which moves its size once more.
+        for _ in 0..3 {
             let proof = self.kernel.log.consistency(old, size).await?;
             let asked = witness.ask((old, proof.as_slice()), &checkpoint.note, self.kernel.now());
             // A service that closes waits for nobody outside.
