@@ -11,12 +11,12 @@ use std::{
     process::ExitCode,
 };
 
-use attestry_proof::{hash::Hash, payload::recall::Disposition};
+use attestry_proof::{hash::Hash, litter::Litter, payload::recall::Disposition};
 use attestry_sdk::{
     scan::files::sha256_of,
     sync::follow::{follow_log, read_state, save_state},
 };
-use attestry_verify::release::{MEMBERS, Pairs, Place, ReleaseFinding, is_litter, prove};
+use attestry_verify::release::{MEMBERS, Pairs, Place, ReleaseFinding, prove};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -137,9 +137,9 @@ fn files_in(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
     for path in paths {
         let (before, entries) =
             (files.len(), walkdir::WalkDir::new(path).follow_links(true).sort_by_file_name());
-        for entry in
-            entries.into_iter().filter_entry(|it| it.depth() == 0 || !is_litter(it.file_name()))
-        {
+        for entry in entries.into_iter().filter_entry(|it| {
+            it.depth() == 0 || it.file_name().to_str().and_then(Litter::of).is_none()
+        }) {
             let entry = entry.map_err(|error| unusable(path, &error))?;
             if entry.file_type().is_file() || entry.depth() == 0 && !entry.file_type().is_dir() {
                 files.push(entry.into_path());

@@ -63,7 +63,7 @@ pub use report::{
 };
 pub use run::{EXIT_NOT_VERIFIED, EXIT_UNUSABLE, EXIT_VERIFIED, exit_code, run, run_showing};
 #[doc(hidden)]
-pub use run::{run_replaying, run_strictly};
+pub use run::{run_as_writer, run_replaying, run_strictly};
 pub use stamps::{StampReport, TimeReport};
 #[doc(hidden)]
 pub use status_proofs::{FALSE_PROOF, StatusProofReport};

@@ -4,7 +4,7 @@
 
 use std::io::{IsTerminal as _, Write as _};
 use std::process::ExitCode;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -41,24 +41,22 @@ fn run(arguments: &Arguments, is_strict: bool, for_people: bool) -> Result<Repor
         true => run_strictly(arguments, &progress, &|_| {}),
         false => run_showing(arguments, &progress),
     };
-    if !for_people || !std::io::stderr().is_terminal() {
-        return verify();
-    }
-    let is_done = AtomicBool::new(false);
+    let shows_counters = for_people && std::io::stderr().is_terminal();
     thread::scope(|scope| {
-        scope.spawn(|| show(&progress, &is_done));
-        let outcome = verify();
-        is_done.store(true, Ordering::Release);
-        outcome
+        let ((_running, ended), progress) = (mpsc::channel(), &progress);
+        scope.spawn(move || show(progress, &ended, shows_counters));
+        verify()
     })
 }
 
-fn show(progress: &Progress, is_done: &AtomicBool) {
+fn show(progress: &Progress, ended: &Receiver<()>, shows_counters: bool) {
     let began = Instant::now();
-    while !is_done.load(Ordering::Acquire) {
-        thread::sleep(LOOK_EVERY);
+    while ended.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
+        if let Some(wait) = progress.take_wait_report() {
+            let _gone = writeln!(std::io::stderr().lock(), "{wait}");
+        }
         let (members, total) = progress.members();
-        if total > 0 {
+        if shows_counters && total > 0 {
             let megabytes = progress.bytes() / 1_000_000;
             let rate = progress.bytes() as f64 / 1e6 / began.elapsed().as_secs_f64();
             let files = progress.files();
@@ -69,7 +67,9 @@ fn show(progress: &Progress, is_done: &AtomicBool) {
             );
         }
     }
-    let _gone = write!(std::io::stderr().lock(), "\r\x1b[K");
+    if shows_counters {
+        let _gone = write!(std::io::stderr().lock(), "\r\x1b[K");
+    }
 }
 
 fn main() -> ExitCode {

@@ -2,6 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 use std::fs::File;
+use std::hash::{BuildHasher as _, RandomState};
 use std::io::{self, Read as _};
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
@@ -29,6 +30,8 @@ use crate::pair::{Pairing, pair};
 use crate::pool;
 use crate::receipts::consistency_receipt;
 use crate::release::cache::{MAX_CACHE_BYTES, Memory};
+use crate::release::next_step::INTERRUPTED_REASON;
+use crate::release::sharing::Version;
 use crate::release::{Handling, Options, Progress, ReleaseFolder, StatusError, read_status};
 use crate::report::{
     CheckpointReport, FilesReport, KeysFrom, OpeningsReport, Report, StatementReport, Unmatched,
@@ -82,7 +85,7 @@ pub fn run_replaying(
     progress: &Progress,
     replay: &(dyn Fn(&mut PackReport) + Sync),
 ) -> Result<Report, InputError> {
-    run_unzipped(arguments, &Handling::new(false), progress, replay)
+    run_between_writes(arguments, false, progress, replay)
 }
 
 /// As [`run_replaying`], but links and litter in a release are findings.
@@ -94,7 +97,61 @@ pub fn run_strictly(
     progress: &Progress,
     replay: &(dyn Fn(&mut PackReport) + Sync),
 ) -> Result<Report, InputError> {
-    run_unzipped(arguments, &Handling::new(true), progress, replay)
+    run_between_writes(arguments, true, progress, replay)
+}
+
+/// As [`run_showing`], for the process that holds the lock of the release's directory.
+///
+/// # Errors
+/// See [`run`].
+pub fn run_as_writer(arguments: &Arguments, progress: &Progress) -> Result<Report, InputError> {
+    run_unzipped(arguments, &Handling::new(false), progress, &|_| {})
+}
+
+/// Waits for the writers of the directories, and verifies again if one may have caused the damage that it finds.
+fn run_between_writes(
+    arguments: &Arguments,
+    is_strict: bool,
+    progress: &Progress,
+    replay: &(dyn Fn(&mut PackReport) + Sync),
+) -> Result<Report, InputError> {
+    let directories: Vec<&PathBuf> = arguments.paths.iter().filter(|path| path.is_dir()).collect();
+    loop {
+        let settled = directories.iter().map(|path| {
+            Ok((*path, Version::settled(path, progress).ok_or_else(|| cancelled(path))?))
+        });
+        let versions = settled.collect::<Result<Vec<_>, InputError>>()?;
+        let mut outcome = run_unzipped(arguments, &Handling::new(is_strict), progress, replay);
+        if outcome.as_ref().is_ok_and(|report| !report.is_damaged()) {
+            return outcome;
+        }
+        if versions.iter().any(|(path, version)| Version::of(path) != *version) {
+            progress.restart();
+            continue;
+        }
+        for (path, _) in versions.iter().filter(|(_, version)| version.is_interrupted()) {
+            match &mut outcome {
+                Ok(report) => {
+                    let name = path.display().to_string();
+                    let own = report.releases.iter_mut().filter(|it| it.directory == name);
+                    own.for_each(|release| release.attribute_to_interruption());
+                }
+                Err(InputError::NoStatement) => return Err(interrupted(path)),
+                Err(_) => {}
+            }
+        }
+        return outcome;
+    }
+}
+
+pub(crate) fn cancelled(path: &Path) -> InputError {
+    InputError::Read { path: path.to_owned(), source: io::ErrorKind::Interrupted.into() }
+}
+
+/// For a directory whose first export was interrupted before it had anything to verify.
+pub(crate) fn interrupted(path: &Path) -> InputError {
+    let source = io::Error::other(format!("{INTERRUPTED_REASON}; run it again"));
+    InputError::Read { path: path.to_owned(), source }
 }
 
 /// Verifies with a temporary directory in the place of each zipped release.
@@ -179,8 +236,7 @@ fn judge_all(
         }
     }
     if progress.is_cancelled() {
-        let path = arguments.paths.first().cloned().unwrap_or_default();
-        return Err(InputError::Read { path, source: std::io::ErrorKind::Interrupted.into() });
+        return Err(cancelled(&arguments.paths.first().cloned().unwrap_or_default()));
     }
     report.is_status_unused = followed.is_some()
         && folders.is_empty()
@@ -560,7 +616,8 @@ fn read_cache(path: &Path) -> Result<Memory, InputError> {
 /// Puts it in its place as a whole, so that a crash leaves the one before.
 fn write_cache(path: &Path, bytes: &[u8]) -> Result<(), InputError> {
     let mut beside = path.as_os_str().to_owned();
-    beside.push(".part");
+    // Several processes may share one cache.
+    beside.push(format!(".{:016x}.part", RandomState::new().hash_one(std::process::id())));
     let written = std::fs::write(&beside, bytes).and_then(|()| std::fs::rename(&beside, path));
     written.map_err(|source| InputError::Write { path: path.to_owned(), source })
 }

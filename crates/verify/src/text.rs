@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use crate::combined::CombinedReport;
 use crate::history::Unlinked;
 use crate::packs::PackReport;
+use crate::release::next_step::{EXPORT_AGAIN, next_step};
 use crate::release::{FactsReport, ReleaseReport, StatusReport};
 use crate::report::{
     CheckpointReport, FilesReport, KeysFrom, OpeningsReport, Report, StatementReport,
@@ -75,6 +76,12 @@ impl Report {
         }
         self.files.iter().for_each(|files| text.files(files));
         text.leftovers(self);
+        if !self.releases.is_empty() && self.has_damaged_evidence() {
+            text.item(
+                "Next step",
+                &format!("check the trust policy; if it is right, {EXPORT_AGAIN}"),
+            );
+        }
         let (outcome, style) =
             if self.verified { ("VERIFIED", GREEN) } else { ("NOT VERIFIED", RED) };
         let outcome = text.paint(outcome, style);
@@ -424,6 +431,7 @@ impl Text {
         self.item("Status", &format!("{status}; {since}"));
         for (code, count) in &release.finding_counts {
             self.item("Finding", &format!("{}: {count}", self.paint(code, RED)));
+            self.detail(&format!("next step: {}", next_step(code)));
         }
         self.list("finding", release.findings.iter().map(|it| plain(&it.reason)));
     }

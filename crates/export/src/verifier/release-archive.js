@@ -10,6 +10,9 @@
 
 // Larger files are hashed in pieces, which is slower.
 const BUFFERED_MAX = 64 << 20;
+// What notebooks, linters, editors and network file systems leave. No tool executes any of it.
+const TOOL_LEFTOVERS = [".ipynb_checkpoints", ".virtual_documents", ".~*.ipynb", ".pytest_cache", ".mypy_cache", ".ruff_cache",
+  ".rhistory", "*~", "#*#", ".nfs0*", ".fuse_hidden*"];
 const RESERVED_NAME = /^(\.git(attributes|ignore)?$|git~1$|(con|prn|aux|nul|conin\$|conout\$|(com|lpt)[0-9¹²³]) *(\.|$))/i;
 
 /**
@@ -22,10 +25,10 @@ function entryPath({ name }) {
 
 /**
  * @param {string} path
- * @returns {boolean} whether a desktop or an editor created it
+ * @returns {boolean} whether a desktop, an editor or an everyday tool created it
  */
 function isLitter(path) {
-  return path.toLowerCase().split("/").some((name) => LITTER_NAMES.some((pattern) => {
+  return path.toLowerCase().split("/").some((name) => [...LITTER_NAMES, ...TOOL_LEFTOVERS].some((pattern) => {
     const [start, end] = pattern.split("*");
     return end === undefined ? name === start : name.startsWith(start) && name.slice(start.length).endsWith(end);
   }));
@@ -73,6 +76,19 @@ class ReleaseArchive {
       require(!this.entries.has(path), `the archive contains ${path} twice`);
       this.entries.set(path, entry);
       this.unread.add(path);
+    }
+    this.composeNames();
+  }
+
+  // A Mac may decompose the accents in a name. The released name stands for it, unless several names have that form.
+  composeNames() {
+    /** @type {Map<string, string[]>} */
+    const forms = new Map();
+    for (const path of this.entries.keys()) forms.set(path.normalize(), [...(forms.get(path.normalize()) ?? []), path]);
+    for (const [composed, [path, ...others]] of forms) {
+      if (path === composed || others.length > 0) continue;
+      this.entries.set(composed, this.entries.get(path)).delete(path);
+      this.unread.add(composed).delete(path);
     }
   }
 

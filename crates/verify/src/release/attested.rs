@@ -68,6 +68,11 @@ impl Attested {
         Ok(taken)
     }
 
+    /// The offset in the file of the next statement.
+    pub(super) fn offset(&self) -> u64 {
+        self.statements.offset() - self.next.as_ref().map_or(0, |(_, it)| it.len() as u64)
+    }
+
     pub(super) const fn is_over(&self) -> bool {
         self.next.is_none()
     }
@@ -83,7 +88,7 @@ impl Attested {
 }
 
 /// What a statement says that it is about. Only whoever verifies it knows whether that is so.
-fn about(statement: &[u8]) -> Option<Uuid> {
+pub(super) fn about(statement: &[u8]) -> Option<Uuid> {
     let at = statement.windows(SUBJECT.len()).position(|bytes| bytes == SUBJECT)? + SUBJECT.len();
     Uuid::try_parse_ascii(statement.get(at..at + ID_CHARACTERS)?).ok()
 }

@@ -11,6 +11,7 @@ use attestry_proof::log::note::MAX_NOTE_BYTES;
 use super::finding::{FileFault, ReleaseFault};
 use super::handling::{GIT_ATTRIBUTES, GIT_ATTRIBUTES_TEXT, Handling, is_from_tool, is_litter};
 use super::lines::SIGN1;
+use super::sharing::{LOCK, LOCK_BYTES};
 use super::tally::Tally;
 use super::{
     ATTESTATIONS, CHECKPOINT, DOCUMENTS, MEMBERS, MEMBERSHIP, OPENINGS, STATEMENTS, SUBMISSIONS,
@@ -51,6 +52,7 @@ fn look_in(
     for entry in entries.flatten() {
         let fault = match handling.kind(&entry) {
             Ok(kind) if belongs(&entry, kind) => continue,
+            Ok(kind) if prefix.is_empty() && kind.is_file() && is_lock(&entry) => continue,
             _ if handling.ignore_litter(&entry) => continue,
             _ if prefix.is_empty() && is_from_tool(&entry) && handling.ignore(entry.path()) => {
                 continue;
@@ -61,6 +63,12 @@ fn look_in(
         let path = format!("{prefix}{}", entry.file_name().to_string_lossy());
         tally.fault(ReleaseFault::File { path, fault });
     }
+}
+
+/// Whether it is a writer's lock file, or its claim to one. These come and go while the release is read.
+fn is_lock(entry: &DirEntry) -> bool {
+    entry.file_name().to_str().is_some_and(|name| name.starts_with(LOCK))
+        && !entry.metadata().is_ok_and(|it| it.len() > LOCK_BYTES as u64)
 }
 
 fn is_part(entry: &DirEntry, kind: FileType) -> bool {

@@ -16,6 +16,7 @@ use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::release::{Facts, MemberOpenings};
 use attestry_task::request::Request;
 use serde::{Deserialize, Serialize};
+use unicode_normalization::UnicodeNormalization as _;
 use uuid::Uuid;
 
 use super::facts::Attested;
@@ -129,8 +130,28 @@ impl TaskRow {
     }
 
     /// Whether a file that its text comes from is missing or changed.
-    pub(super) const fn is_damaged(&self) -> bool {
+    #[must_use]
+    pub const fn is_damaged(&self) -> bool {
         self.is_damaged
+    }
+
+    /// Whether `line` is this row, but with paths in another Unicode form.
+    pub(super) fn differs_in_unicode_form(&self, line: &[u8]) -> bool {
+        let normalized = |mut row: Self| {
+            let lists = [
+                &mut row.request,
+                &mut row.deliverable,
+                &mut row.deliverable_files,
+                &mut row.prompt_files,
+                &mut row.reference_files,
+                &mut row.rubric_files,
+            ];
+            lists.into_iter().flatten().for_each(|path| *path = path.nfc().collect());
+            row.to_line()
+        };
+        serde_json::from_slice::<Self>(line).is_ok_and(|found| {
+            found.to_line() == line && normalized(found) == normalized(self.clone())
+        })
     }
 
     /// The same with another row's values in the columns that come from attestations.
@@ -266,12 +287,25 @@ impl EvaluationSet {
     /// The row of a member. This reads the text files of its request.
     #[must_use]
     pub fn row(&self, member: &MemberOpenings, stated: &Stated) -> TaskRow {
+        self.row_noting(member, stated, &mut Vec::new())
+    }
+
+    /// As [`Self::row`]. It adds the paths of the request's files that it reads to `read`; unless the row is damaged,
+    /// their content is as released.
+    pub(super) fn row_noting(
+        &self,
+        member: &MemberOpenings,
+        stated: &Stated,
+        read: &mut Vec<String>,
+    ) -> TaskRow {
         let submission = member.submission;
         let folder = self.directory.join(place_of(submission, Role::Request, ""));
         let place = |role, path: &str| place_in(&self.directory, submission, role, path);
         self.row_from(member, stated, &place, &mut |file| {
             let path = folder.join(&*locate(&folder, &file.path));
-            lines::read_up_to(&path, usize::try_from(file.size).ok()?).ok()
+            let bytes = lines::read_up_to(&path, usize::try_from(file.size).ok()?).ok()?;
+            read.push(file.path.clone());
+            Some(bytes)
         })
     }
 

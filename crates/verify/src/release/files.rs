@@ -1,8 +1,9 @@
 //! The files of one member on disk against the lists that the release commits to.
 
+use std::borrow::Cow;
 use std::collections::HashMap;
 use std::fs::{self, File, Metadata};
-use std::io::{self, Read as _};
+use std::io;
 use std::path::Path;
 use std::time::SystemTime;
 
@@ -74,13 +75,16 @@ pub(super) fn names<'m>(
             Some(Kind::File) => there.push(file),
             Some(Kind::Link) => wrong.push((name.into_owned(), FileFault::SymbolicLink)),
             Some(Kind::Other) => wrong.push((name.into_owned(), FileFault::Special)),
-            None => missing.push(name),
+            None => missing.push((file, name)),
         }
+    }
+    if !handling.is_strict && missing.iter().any(|(_, path)| !path.is_ascii()) {
+        there.extend(names.take_other_forms(&mut missing));
     }
     if !missing.is_empty() {
         let mut folded: HashMap<String, String> =
             names.files.keys().map(|name| (fold(name), name.clone())).collect();
-        for path in missing {
+        for (_, path) in missing {
             let Some(found) = folded.remove(&fold(&path)) else {
                 wrong.push((path.into_owned(), FileFault::Missing));
                 continue;
@@ -128,6 +132,25 @@ fn fold(name: &str) -> String {
 }
 
 impl Names {
+    /// Takes the missing files that are here under exactly one name in another Unicode form, as a Mac writes them.
+    fn take_other_forms<'m>(
+        &mut self,
+        missing: &mut Vec<(&'m FileRecord, Cow<'m, str>)>,
+    ) -> Vec<&'m FileRecord> {
+        let mut forms: HashMap<String, Vec<String>> = HashMap::new();
+        for name in self.files.keys() {
+            forms.entry(name.nfc().collect()).or_default().push(name.clone());
+        }
+        let found =
+            missing.extract_if(.., |(_, path)| match forms.get(&**path).map(Vec::as_slice) {
+                Some([name]) if self.files.get(name) == Some(&Kind::File) => {
+                    self.files.remove(name).is_some()
+                }
+                _ => false,
+            });
+        found.map(|(file, _)| file).collect()
+    }
+
     fn collect(
         &mut self,
         directory: &Path,
@@ -147,8 +170,11 @@ impl Names {
             let name = format!("{prefix}{}", name.to_string_lossy());
             let kind = match kind {
                 kind if kind.is_dir() && depth < DEPTH_MAX => {
-                    self.collect(&entry.path(), &format!("{name}/"), depth + 1, handling)?;
-                    continue;
+                    // Listed files in a folder that cannot be read are reported as missing.
+                    match self.collect(&entry.path(), &format!("{name}/"), depth + 1, handling) {
+                        Ok(()) => continue,
+                        Err(_) => Kind::Other,
+                    }
                 }
                 kind if kind.is_symlink() => Kind::Link,
                 kind if kind.is_file() && entry.file_name().to_str().is_some() => Kind::File,
@@ -192,7 +218,11 @@ pub(super) fn content(
 }
 
 /// Reads as much as there was: what came since shows in the file's times.
-pub(super) fn hash(file: &mut File, size: u64, buffer: &mut [u8]) -> io::Result<(Hash, u64)> {
+pub(super) fn hash(
+    file: &mut impl io::Read,
+    size: u64,
+    buffer: &mut [u8],
+) -> io::Result<(Hash, u64)> {
     let (mut hasher, mut length) = (ContentHasher::default(), 0);
     while length < size {
         match file.read(buffer) {

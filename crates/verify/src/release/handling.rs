@@ -17,10 +17,34 @@ pub const GIT_ATTRIBUTES_TEXT: &str =
     "# Converting line ends would change the released files.\n* -text\n";
 pub(super) const GIT: &str = ".git";
 
-/// Whether desktops or editors create files or folders of this name.
+/// What notebooks, linters, editors and network file systems leave in a release, in lower case; `*` stands for any text.
+/// Nothing that a tool would execute belongs here, such as `__pycache__`, `.RData` or `.vscode`.
+const TOOL_LEFTOVERS: [&str; 11] = [
+    ".ipynb_checkpoints",
+    ".virtual_documents",
+    ".~*.ipynb",
+    ".pytest_cache",
+    ".mypy_cache",
+    ".ruff_cache",
+    ".rhistory",
+    "*~",
+    "#*#",
+    ".nfs0*",
+    ".fuse_hidden*",
+];
+
+fn is_tool_leftover(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    TOOL_LEFTOVERS.iter().any(|pattern| match pattern.split_once('*') {
+        Some((start, end)) => name.strip_prefix(start).is_some_and(|rest| rest.ends_with(end)),
+        None => name == *pattern,
+    })
+}
+
+/// Whether desktops, editors or everyday tools create files or folders of this name.
 #[must_use]
 pub fn is_litter(name: &OsStr) -> bool {
-    name.to_str().and_then(Litter::of).is_some()
+    name.to_str().is_some_and(|name| Litter::of(name).is_some() || is_tool_leftover(name))
 }
 
 /// Whether git or a Hugging Face download left this at the top of a release.

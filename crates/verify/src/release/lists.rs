@@ -3,6 +3,7 @@
 
 use std::fs;
 use std::io;
+use std::ops::Range;
 use std::path::Path;
 
 use attestry_proof::release::{LINE_BYTES, MAX_MEMBERS, Member, MemberList};
@@ -26,6 +27,9 @@ pub(super) struct Found {
     pub(super) statements: Vec<Vec<u8>>,
     /// Its line in `tasks.jsonl`, if that is here and read.
     pub(super) task: Option<TaskLine>,
+    /// Where `openings` and `statements` are in their files.
+    pub(super) openings_range: Range<u64>,
+    pub(super) attestations_range: Range<u64>,
 }
 
 impl Found {
@@ -76,6 +80,8 @@ pub(super) struct Lists {
     /// The next file lists, and whose they say they are.
     next: Vec<u8>,
     next_is_of: Option<Option<Uuid>>,
+    /// The offset at which they end.
+    next_end: u64,
     /// Lines of file lists that named no submission.
     nameless: usize,
     pub(super) listed: Listed,
@@ -93,6 +99,7 @@ impl Lists {
             line: Vec::with_capacity(LINE_BYTES + 1),
             next: Vec::new(),
             next_is_of: None,
+            next_end: 0,
             nameless: 0,
             listed: Listed::default(),
         };
@@ -156,6 +163,7 @@ impl Lists {
 
     fn advance(&mut self) -> Result<(), Unreadable> {
         let found = self.openings.read(&mut self.next).map_err(|error| (OPENINGS, error))?;
+        self.next_end += self.next.len() as u64;
         self.next_is_of = found.then(|| submission_of(&self.next));
         Ok(())
     }
@@ -185,6 +193,7 @@ impl Lists {
     fn take(&mut self, member: Member, tally: &Tally) -> Result<Found, Unreadable> {
         self.listed.here.push(member.submission);
         let openings = std::mem::take(&mut self.next);
+        let openings_range = self.next_end - openings.len() as u64..self.next_end;
         self.listed.ended_early |= self.attested.as_ref().is_some_and(Attested::is_over);
         let attested = self.attested.as_mut().map(|it| it.take(member.submission, tally));
         let statements = attested.transpose().map_err(|error| (ATTESTATIONS, error))?;
@@ -195,7 +204,10 @@ impl Lists {
         };
         let (statements, task) =
             (statements.unwrap_or_default(), task.map_err(|error| (TASKS, error))?);
-        Ok(Found { member, openings, statements, task })
+        let end = self.attested.as_ref().map_or(0, Attested::offset);
+        let attestations_range =
+            end - statements.iter().map(|it| it.len() as u64).sum::<u64>()..end;
+        Ok(Found { member, openings, statements, task, openings_range, attestations_range })
     }
 }
 

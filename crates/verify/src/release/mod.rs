@@ -16,12 +16,15 @@ mod inode;
 pub(crate) mod lines;
 mod lists;
 mod membership;
+pub(crate) mod next_step;
 mod openings;
 mod pairs;
 mod prove;
 mod queue;
 mod report;
 mod scan;
+#[doc(hidden)]
+pub mod sharing;
 mod status;
 pub(crate) mod stored;
 mod tally;
@@ -51,11 +54,13 @@ pub use self::finding::{FileFault, ReleaseFault};
 pub(crate) use self::handling::Handling;
 #[doc(hidden)]
 pub use self::handling::{GIT_ATTRIBUTES, GIT_ATTRIBUTES_TEXT, is_litter};
+#[doc(hidden)]
+pub use self::lines::{SalvagedStatement, read_range};
 pub use self::lines::{Statements, read_whole};
 pub use self::membership::ProvenFile;
 pub use self::openings::OpeningsLines;
 #[doc(hidden)]
-pub use self::pairs::Place;
+pub use self::pairs::{Checked, PairIndex, Place, Source};
 pub use self::pairs::{Pair, PairFile, Pairs, PairsError, PairsRead};
 pub use self::prove::{ProofFiles, prove};
 pub use self::report::{ReleaseFinding, ReleaseReport, StatusReport};
@@ -197,6 +202,7 @@ impl ReleaseFolder {
                 purpose: release.purpose,
             }),
             memory: memory.as_deref(),
+            verified: &[],
         };
         let listed = scan.run();
         require_all(release, &listed.members, &tally);

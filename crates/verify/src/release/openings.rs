@@ -1,7 +1,6 @@
 //! The lines of `openings.jsonl`. One line may have a gigabyte, so a long one is first looked through without being
 //! kept: only what has the shape of file lists gets that much memory.
 
-use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read as _, Seek as _, SeekFrom};
 use std::path::Path;
 
@@ -17,7 +16,7 @@ const STRETCH_BYTES: usize = 64 << 10;
 const RECORD_MARK: &[u8] = br#""sha256":""#;
 
 /// Reads `openings.jsonl` line by line.
-pub struct OpeningsLines(BufReader<File>);
+pub struct OpeningsLines(BufReader<lines::PositionedFile>);
 
 impl OpeningsLines {
     /// Opens the file.

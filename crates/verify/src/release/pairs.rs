@@ -1,9 +1,9 @@
 //! The members of a release one after the other, for whoever uses them: each is verified before it is
 //! handed over, and what is not verified is not handed over.
 
+mod index;
 mod lookup;
 
-use std::fs;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
@@ -17,6 +17,7 @@ use attestry_proof::size::LeafIndex;
 use serde::Serialize;
 use uuid::Uuid;
 
+pub use self::index::PairIndex;
 pub use self::lookup::Place;
 use super::attested::Judge;
 use super::evaluation::{EvaluationSet, Stated, TaskRow, occupation_title};
@@ -25,16 +26,17 @@ use super::lines::Lines;
 use super::lists::{Found, Lists, Unreadable};
 use super::report::{ReleaseFinding, ReleaseReport};
 use super::scan::{Scan, attested};
+use super::sharing::{FileVersion, Version};
 use super::tally::{Progress, Tally};
 use super::words::Words;
 use super::{
-    Handling, MEMBERS, ReleaseFolder, SUBMISSIONS, beside, keys_known, place_in, require_all,
-    taken_along_at, the_release, words_about,
+    Handling, MEMBERS, ReleaseFolder, STATEMENTS, SUBMISSIONS, beside, keys_known, place_in,
+    require_all, taken_along_at, the_release, words_about,
 };
 use crate::arguments::{Arguments, InputError};
 use crate::pool;
 use crate::report::Report;
-use crate::run::{Examined, examine, read_followed, require_followed};
+use crate::run::{Examined, cancelled, examine, interrupted, read_followed, require_followed};
 use crate::settle::KnownKeys;
 use crate::verifier::Verifier;
 
@@ -42,6 +44,8 @@ use crate::verifier::Verifier;
 const MEMBERS_PER_THREAD: usize = 16;
 /// Bytes of their lists after which no further one is read.
 const READ_BYTES_MAX: usize = 16 << 20;
+/// The code of the finding for a file that is not in the release.
+const EXTRA: &str = "file-extra";
 
 /// What was asked for, and the work that answered it: both are as released and may be used.
 #[derive(Clone, Debug, Serialize)]
@@ -91,7 +95,8 @@ pub struct PairEffort {
 pub struct PairsRead {
     /// Those that are verified.
     pub pairs: Vec<Pair>,
-    /// What is wrong with others, and with what lies between.
+    /// What is wrong with others, and the files that belong to no member. Such a file costs no member, unless the release
+    /// was opened strictly.
     pub findings: Vec<ReleaseFinding>,
     /// Whether the lists cannot be read any further, so that the remaining members never come.
     pub is_cut_short: bool,
@@ -108,8 +113,39 @@ pub enum PairsError {
     NotVerified(Box<Report>),
 }
 
-/// A release on disk whose statement and list of members are verified.
+/// Which release to read, and how.
+#[derive(Clone, Debug, Default)]
+pub struct Source {
+    /// The release.
+    pub directory: PathBuf,
+    /// The trust policy.
+    pub trust: PathBuf,
+    /// The state file of `attestry sync`.
+    pub status: Option<PathBuf>,
+    /// The number of threads, if not one for each core.
+    pub jobs: Option<NonZeroUsize>,
+    /// Whether links, litter and extra files keep a member from being read.
+    pub is_strict: bool,
+    /// Read only the members after this one.
+    pub after: Option<Uuid>,
+}
+
+/// The outcome for one member.
+#[derive(Debug)]
+pub struct Checked {
+    /// The member and its task, if they are verified.
+    pub pair: Option<(Pair, TaskRow)>,
+    /// What is wrong with it, and its extra files.
+    pub findings: Vec<ReleaseFinding>,
+}
+
+/// A release on disk whose statement and list of members are verified. It waits for a process that is updating the
+/// directory, and never reports that process's unfinished work as damage.
 pub struct Pairs {
+    source: Source,
+    /// The directory as it was opened; `None` for its own writer.
+    version: Option<Version>,
+    status_version: FileVersion,
     folder: PathBuf,
     release: Release,
     /// Position of the release in the log.
@@ -129,6 +165,21 @@ pub struct Pairs {
     findings: Vec<ReleaseFinding>,
 }
 
+impl Source {
+    /// All members, not strictly.
+    #[must_use]
+    pub fn new(
+        directory: &Path,
+        trust: &Path,
+        status: Option<&Path>,
+        jobs: Option<NonZeroUsize>,
+    ) -> Self {
+        let (directory, trust, status) =
+            (directory.into(), trust.into(), status.map(Path::to_owned));
+        Self { directory, trust, status, jobs, ..Self::default() }
+    }
+}
+
 impl Pairs {
     /// Verifies everything but the members. `status` is what `attestry sync` kept of the log: what was taken back
     /// by then is not handed over. `jobs` is one thread for each core if nobody says.
@@ -141,7 +192,7 @@ impl Pairs {
         status: Option<&Path>,
         jobs: Option<NonZeroUsize>,
     ) -> Result<Self, PairsError> {
-        Self::open_with(directory, trust, status, jobs, Handling::new(false))
+        Self::open_source(&Source::new(directory, trust, status, jobs), &Progress::default())
     }
 
     /// As [`Pairs::open`], but links and litter are findings.
@@ -154,22 +205,51 @@ impl Pairs {
         status: Option<&Path>,
         jobs: Option<NonZeroUsize>,
     ) -> Result<Self, PairsError> {
-        Self::open_with(directory, trust, status, jobs, Handling::new(true))
+        let source = Source { is_strict: true, ..Source::new(directory, trust, status, jobs) };
+        Self::open_source(&source, &Progress::default())
     }
 
-    fn open_with(
-        directory: &Path,
-        trust: &Path,
-        status: Option<&Path>,
-        jobs: Option<NonZeroUsize>,
-        handling: Handling,
-    ) -> Result<Self, PairsError> {
+    /// As [`Pairs::open`]. `waiting` reports a wait for a writer, and can cancel it.
+    ///
+    /// # Errors
+    /// See [`PairsError`].
+    #[doc(hidden)]
+    pub fn open_source(source: &Source, waiting: &Progress) -> Result<Self, PairsError> {
+        let directory = &source.directory;
+        loop {
+            let version =
+                Version::settled(directory, waiting).ok_or_else(|| cancelled(directory))?;
+            match Self::open_as_writer(source) {
+                Ok(pairs) => return Ok(Self { version: Some(version), ..pairs }),
+                Err(_) if Version::of(directory) != version => {}
+                Err(PairsError::NotVerified(mut report)) if version.is_interrupted() => {
+                    report.releases.iter_mut().for_each(ReleaseReport::attribute_to_interruption);
+                    return Err(PairsError::NotVerified(report));
+                }
+                Err(PairsError::Input(InputError::NoRelease { .. } | InputError::NoStatement))
+                    if version.is_interrupted() =>
+                {
+                    return Err(interrupted(directory).into());
+                }
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    /// As [`Pairs::open`], for the process that holds the directory's lock.
+    ///
+    /// # Errors
+    /// See [`PairsError`].
+    #[doc(hidden)]
+    pub fn open_as_writer(source: &Source) -> Result<Self, PairsError> {
+        let (directory, status, jobs) = (&*source.directory, source.status.as_deref(), source.jobs);
+        let (handling, status_version) = (Handling::new(source.is_strict), FileVersion::of(status));
         let no_release = || InputError::NoRelease { path: directory.to_owned() };
         let folder = ReleaseFolder::at(directory).ok_or_else(no_release)?;
         let arguments = Arguments {
             jobs,
             status: status.map(Path::to_owned),
-            ..Arguments::of(vec![directory.to_owned()], trust.to_owned())
+            ..Arguments::of(vec![directory.to_owned()], source.trust.clone())
         };
         let followed = read_followed(&arguments)?;
         let Examined { verifier, statements, mut report, .. } = examine(&arguments)?;
@@ -194,8 +274,13 @@ impl Pairs {
             report.decide();
             return Err(PairsError::NotVerified(Box::new(report)));
         };
-        beside::look(directory, &handling, &extra);
+        if source.after.is_none() {
+            beside::look(directory, &handling, &extra);
+        }
         Ok(Self {
+            source: source.clone(),
+            version: None,
+            status_version,
             folder: directory.to_owned(),
             words: words_about(taken_along_at(directory), &own, &stated, (followed.as_ref(), None)),
             keys: keys_known(&verifier, &own, followed.as_ref()),
@@ -232,50 +317,111 @@ impl Pairs {
     /// The same, with each pair's row of `tasks.jsonl`, derived from its verified files.
     #[doc(hidden)]
     pub fn read_with_tasks(&mut self) -> Option<(PairsRead, Vec<TaskRow>)> {
-        let mut rows = Vec::new();
-        let mut lists = self.lists.take()?;
+        loop {
+            let source = match self.try_read() {
+                Ok(read) => return read,
+                Err(source) => source,
+            };
+            match Self::open_source(&source, &Progress::default()) {
+                Ok(reopened) => *self = reopened,
+                Err(error) => {
+                    let source = std::io::Error::other(error);
+                    let fault = ReleaseFault::Unreadable { name: STATEMENTS, source };
+                    let (pairs, findings) = (Vec::new(), vec![ReleaseFinding::from(&fault)]);
+                    return Some((PairsRead { pairs, findings, is_cut_short: true }, Vec::new()));
+                }
+            }
+        }
+    }
+
+    /// As [`Self::read_with_tasks`], but it never waits.
+    ///
+    /// # Errors
+    /// A writer has changed the directory. Open this source to continue.
+    #[doc(hidden)]
+    pub fn try_read(&mut self) -> Result<Option<(PairsRead, Vec<TaskRow>)>, Box<Source>> {
+        let Some(mut lists) = self.lists.take() else { return Ok(None) };
         let mut read =
             PairsRead { findings: std::mem::take(&mut self.findings), ..PairsRead::default() };
-        let mut found = Vec::new();
+        let (mut found, mut rows) = (Vec::new(), Vec::new());
         let (mut is_end, mut bytes) = (false, 0);
         while !is_end
             && found.len() < self.jobs.get() * MEMBERS_PER_THREAD
             && bytes < READ_BYTES_MAX
         {
-            let tally = Tally::default();
-            let next = lists.next(&self.words, &tally, &self.progress);
-            let next =
-                next.and_then(|next| next.map(|next| self.require(&lists, next)).transpose());
-            let next = next.unwrap_or_else(|(name, source)| {
-                tally.fault(ReleaseFault::Unreadable { name, source });
-                read.is_cut_short = true;
-                None
-            });
+            let next = self.next_listed(&mut lists, &mut read.findings, &mut read.is_cut_short);
             is_end = next.is_none();
             bytes += next.as_ref().map_or(0, Found::bytes);
-            let faults = findings(tally);
-            let id = next.as_ref().map(|next| next.member.submission.to_string());
-            let is_refused = faults.iter().any(|fault| fault.submission == id);
-            found.extend(next.filter(|_| !is_refused));
-            read.findings.extend(faults);
+            found.extend(next);
         }
-        for outcome in pool::map(self.jobs, &found, |found| self.verify(found)) {
-            match outcome {
-                Ok((pair, row)) => {
-                    read.pairs.push(pair);
-                    rows.push(row);
-                }
-                Err(faults) => read.findings.extend(faults),
-            }
+        for checked in pool::map(self.jobs, &found, |found| self.verify(found, Tally::default())) {
+            let (pair, row) = checked.pair.unzip();
+            read.pairs.extend(pair);
+            rows.extend(row);
+            read.findings.extend(checked.findings);
         }
         if is_end {
-            read.is_cut_short |=
-                lists.listed.ended_early || lists.listed.members.count() < self.committed.count();
-            read.findings.extend(self.others(&lists));
-        } else {
-            self.lists = Some(lists);
+            self.finish_lists(&lists, &mut read.findings, &mut read.is_cut_short);
         }
-        Some((read, rows))
+        if read.findings.iter().any(ReleaseFinding::is_damage) && !self.is_unchanged() {
+            return Err(Box::new(self.source.clone()));
+        }
+        self.attribute_to_interruption(&mut read.findings);
+        self.source.after = found.last().map(|it| it.member.submission).or(self.source.after);
+        self.lists = Some(lists).filter(|_| !is_end);
+        Ok(Some((read, rows)))
+    }
+
+    /// The next member whose records are in order; `None` at the end of the lists.
+    fn next_listed(
+        &self,
+        lists: &mut Lists,
+        found: &mut Vec<ReleaseFinding>,
+        is_cut_short: &mut bool,
+    ) -> Option<Found> {
+        loop {
+            let tally = Tally::unlimited();
+            let next = lists.next(&self.words, &tally, &self.progress);
+            let next = next.and_then(|next| next.map(|next| self.require(lists, next)).transpose());
+            let next = next.unwrap_or_else(|(name, source)| {
+                tally.fault(ReleaseFault::Unreadable { name, source });
+                *is_cut_short = true;
+                None
+            });
+            let submission = next.as_ref().map(|it| it.member.submission);
+            if submission.is_some() && submission <= self.source.after {
+                continue;
+            }
+            let (faults, id) = (findings(tally), submission.map(|id| id.to_string()));
+            let is_refused = id.is_some() && faults.iter().any(|fault| fault.submission == id);
+            found.extend(faults);
+            if !is_refused {
+                return next;
+            }
+        }
+    }
+
+    fn finish_lists(
+        &self,
+        lists: &Lists,
+        found: &mut Vec<ReleaseFinding>,
+        is_cut_short: &mut bool,
+    ) {
+        *is_cut_short |=
+            lists.listed.ended_early || lists.listed.members.count() < self.committed.count();
+        found.extend(self.others(lists));
+    }
+
+    fn is_unchanged(&self) -> bool {
+        self.version.as_ref().is_none_or(|version| *version == Version::of(&self.folder))
+    }
+
+    fn attribute_to_interruption(&self, found: &mut [ReleaseFinding]) {
+        if self.version.as_ref().is_some_and(Version::is_interrupted) {
+            for finding in found.iter_mut().filter(|it| it.is_damage() && it.code != EXTRA) {
+                *finding = ReleaseFinding::interrupted(finding.submission.take());
+            }
+        }
     }
 
     /// The member just read is the one that the release commits to at its place.
@@ -287,24 +433,44 @@ impl Pairs {
         }
     }
 
-    fn verify(&self, found: &Found) -> Result<(Pair, TaskRow), Vec<ReleaseFinding>> {
-        let tally = Tally::default();
-        let path = format!("{SUBMISSIONS}/{}", found.member.submission);
-        let is_link = fs::symlink_metadata(self.folder.join(&path)).is_ok_and(|it| it.is_symlink());
-        if is_link {
+    fn verify(&self, found: &Found, tally: Tally) -> Checked {
+        let submission = found.member.submission;
+        let path = format!("{SUBMISSIONS}/{submission}");
+        if self.folder.join(&path).is_symlink() {
             tally.fault(ReleaseFault::File { path, fault: FileFault::SymbolicLink });
+            return Checked { pair: None, findings: findings(tally) };
         }
-        if let Some(openings) = self.scan(&tally).alone(found).filter(|_| tally.is_clean()) {
-            let mut row =
-                self.set.row(&openings, &Stated::of(&attested(found), Some(&self.verifier)));
-            row.narrow(|purpose| self.words.allows(openings.submission, purpose));
-            if !row.is_damaged() {
-                return Ok((self.pair(&openings, &found.statements), row));
+        let (row, verified) = self.row(found).unzip();
+        let scan = Scan { verified: verified.as_deref().unwrap_or_default(), ..self.scan(&tally) };
+        let openings = scan.alone(found);
+        let is_sound =
+            if self.handling.is_strict { tally.is_clean() } else { !tally.has_other_than(EXTRA) };
+        let pair = match (openings.filter(|_| is_sound), row) {
+            (Some(openings), Some(row)) => Some((self.pair(&openings, &found.statements), row)),
+            (Some(_), None) => {
+                tally.fault(ReleaseFault::File { path, fault: FileFault::Unsteady });
+                None
             }
-            let path = format!("{SUBMISSIONS}/{}", openings.submission);
-            tally.fault(ReleaseFault::File { path, fault: FileFault::Unsteady });
+            (None, _) => None,
+        };
+        Checked { pair, findings: findings(tally) }
+    }
+
+    /// The task of a member that may be used, and the files of its request that need not be read again. `None` if one
+    /// of those is damaged.
+    fn row(&self, found: &Found) -> Option<(TaskRow, Vec<String>)> {
+        let openings = MemberOpenings::parse_line(&found.openings).ok()?;
+        if openings.check(&found.member).is_err()
+            || self.words.against(openings.submission).is_some()
+        {
+            return None;
         }
-        Err(findings(tally))
+        let (stated, mut read) = (Stated::of(&attested(found), Some(&self.verifier)), Vec::new());
+        let mut row = self.set.row_noting(&openings, &stated, &mut read);
+        row.narrow(|purpose| self.words.allows(openings.submission, purpose));
+        // A strict reading also looks for hard links.
+        read.retain(|_| !self.handling.is_strict);
+        (!row.is_damaged()).then_some((row, read))
     }
 
     /// Of verified lists and statements.
@@ -346,12 +512,13 @@ impl Pairs {
                 purpose: self.release.purpose,
             }),
             memory: None,
+            verified: &[],
         }
     }
 
     /// What lies among the submissions and is of no member.
     fn others(&self, lists: &Lists) -> Vec<ReleaseFinding> {
-        let tally = Tally::default();
+        let tally = Tally::unlimited();
         self.scan(&tally).look_for_others(&lists.listed.here);
         let is_members = |finding: &ReleaseFinding| {
             let id = finding.submission.as_deref().and_then(|id| Uuid::try_parse(id).ok());

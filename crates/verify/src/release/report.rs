@@ -78,7 +78,7 @@ pub struct StatusReport {
     pub taken_back: usize,
 }
 
-/// One thing that is wrong. In JSON it also has its `disposition`.
+/// One thing that is wrong. In JSON it also has its `disposition` and its `next_step`.
 #[derive(Clone, Debug)]
 pub struct ReleaseFinding {
     /// Which kind.
@@ -105,12 +105,13 @@ impl ReleaseFinding {
 
 impl Serialize for ReleaseFinding {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut finding = serializer.serialize_struct("ReleaseFinding", 5)?;
+        let mut finding = serializer.serialize_struct("ReleaseFinding", 6)?;
         finding.serialize_field("code", self.code)?;
         finding.serialize_field("submission", &self.submission)?;
         finding.serialize_field("path", &self.path)?;
         finding.serialize_field("reason", &self.reason)?;
         finding.serialize_field("disposition", &self.disposition())?;
+        finding.serialize_field("next_step", self.next_step())?;
         finding.end()
     }
 }

@@ -56,6 +56,8 @@ pub(super) struct Scan<'a> {
     pub(super) judge: Option<Judge<'a>>,
     /// What was verified before, if that is asked for.
     pub(super) memory: Option<&'a Memory>,
+    /// Files of the request whose content the caller has verified.
+    pub(super) verified: &'a [String],
 }
 
 enum Job {
@@ -172,6 +174,13 @@ impl Scan<'_> {
                         Ok(kind) if kind.is_dir() && is_member => continue,
                         _ => FileFault::Extra,
                     };
+                    // Its status decides whether to keep it, even if its list of files is lost.
+                    if let Some(status) =
+                        id.filter(|_| !is_member).and_then(|id| self.words.against(id))
+                    {
+                        self.tally.fault(status);
+                        continue;
+                    }
                     let path = format!("{SUBMISSIONS}/{name}");
                     self.tally.fault(ReleaseFault::File { path, fault });
                 }
@@ -314,7 +323,7 @@ impl Scan<'_> {
             let name = entry.file_name();
             let is_side = name == "request" || name == "deliverable";
             let fault = match entry.file_type() {
-                Ok(kind) if kind.is_symlink() => FileFault::SymbolicLink,
+                Ok(kind) if kind.is_symlink() && is_side => FileFault::SymbolicLink,
                 Ok(kind) if kind.is_dir() && is_side => continue,
                 _ => FileFault::Extra,
             };
@@ -331,6 +340,9 @@ impl Scan<'_> {
         let folder = self.folder.join(SUBMISSIONS).join(submission.to_string()).join(role);
         let (mut count, mut bytes) = (0, 0);
         for file in files.iter().take_while(|_| !self.progress.is_cancelled()) {
+            if matches!(side, Side::Request) && self.verified.contains(&file.path) {
+                continue;
+            }
             let name = locate(&folder, &file.path);
             let path = folder.join(&*name);
             match files::content(&path, file, self.handling.is_strict, buffer) {

@@ -6,9 +6,11 @@
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
+use std::fs;
 use std::path::Path;
 
 use attestry_proof::manifest::Role;
+use unicode_normalization::UnicodeNormalization as _;
 use uuid::Uuid;
 
 use super::place_of;
@@ -36,12 +38,31 @@ pub fn stored_path(submission: Uuid, role: Role, path: &str) -> String {
 pub(super) fn locate<'p>(side: &Path, path: &'p str) -> Cow<'p, str> {
     let is_there = |name: &str| side.join(name).symlink_metadata().is_ok();
     let is_possible = || !cfg!(windows) || !path.split('/').any(is_refused_by_windows);
-    match encoded(path) {
+    let stored = match encoded(path) {
         Cow::Owned(stored) if is_there(&stored) || !(is_possible() && is_there(path)) => {
             Cow::Owned(stored)
         }
         _ => Cow::Borrowed(path),
+    };
+    if stored.is_ascii() || is_there(&stored) {
+        return stored;
     }
+    <[String; 1]>::try_from(in_any_form(side, &stored)).map_or(stored, |[found]| Cow::Owned(found))
+}
+
+/// The paths below `side` that equal `path` apart from their Unicode normalization.
+fn in_any_form(side: &Path, path: &str) -> Vec<String> {
+    let mut found = vec![String::new()];
+    for part in path.split('/') {
+        let extend = |parent: String| {
+            let entries = fs::read_dir(side.join(&parent)).into_iter().flatten().flatten();
+            let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
+            let names = names.filter(|name| name.nfc().eq(part.nfc()));
+            names.map(move |name| if parent.is_empty() { name } else { format!("{parent}/{name}") })
+        };
+        found = found.into_iter().flat_map(extend).collect();
+    }
+    found
 }
 
 /// The path that an export writes for a path of a manifest.

@@ -29,6 +29,7 @@ pub struct Progress {
     files: AtomicU64,
     bytes: AtomicU64,
     is_cancelled: AtomicBool,
+    wait: Mutex<Option<String>>,
 }
 
 impl Progress {
@@ -39,6 +40,22 @@ impl Progress {
 
     pub(crate) fn is_cancelled(&self) -> bool {
         self.is_cancelled.load(Ordering::Relaxed)
+    }
+
+    /// A sentence about a writer that the verification is waiting for, if there is a new one since the last call.
+    #[doc(hidden)]
+    pub fn take_wait_report(&self) -> Option<String> {
+        self.wait.lock().unwrap_or_else(PoisonError::into_inner).take()
+    }
+
+    pub(crate) fn report_wait(&self, report: String) {
+        *self.wait.lock().unwrap_or_else(PoisonError::into_inner) = Some(report);
+    }
+
+    pub(crate) fn restart(&self) {
+        for counter in [&self.members, &self.members_total, &self.files, &self.bytes] {
+            counter.store(0, Ordering::Relaxed);
+        }
     }
 
     /// Members looked at, and how many there are.
@@ -85,6 +102,7 @@ pub(super) struct Tally {
     pub(super) attestations: AtomicU64,
     pub(super) bases: BasisCounts,
     tasks_differ: AtomicBool,
+    is_unlimited: bool,
 }
 
 /// Findings: how many of each kind, and the first of them.
@@ -95,6 +113,21 @@ pub(super) struct Found {
 }
 
 impl Tally {
+    /// A tally that keeps every finding.
+    pub(super) fn unlimited() -> Self {
+        Self { is_unlimited: true, ..Self::default() }
+    }
+
+    /// Whether there is a finding with any other code than this one.
+    pub(super) fn has_other_than(&self, code: &str) -> bool {
+        self.found
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .counts
+            .keys()
+            .any(|it| *it != code)
+    }
+
     pub(super) fn fault(&self, fault: ReleaseFault) {
         self.add(ReleaseFinding::from(&fault));
     }
@@ -116,7 +149,7 @@ impl Tally {
     fn add(&self, finding: ReleaseFinding) {
         let mut found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
         *found.counts.entry(finding.code).or_default() += 1;
-        if found.first.len() < FINDINGS_MAX {
+        if self.is_unlimited || found.first.len() < FINDINGS_MAX {
             found.first.push(finding);
         }
     }

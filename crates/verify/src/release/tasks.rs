@@ -1,7 +1,6 @@
 //! `tasks.jsonl`, the pairs that evaluation harnesses read. Each line follows from the files of a member and
 //! what its contractor stated, so it is made again and compared.
 
-use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read as _};
 use std::path::Path;
 use std::sync::Arc;
@@ -84,7 +83,7 @@ fn paths(submission: Uuid, manifest: &Manifest) -> Vec<String> {
 
 /// Reads `tasks.jsonl` beside the other lists.
 pub(super) struct TaskLines {
-    file: BufReader<File>,
+    file: BufReader<lines::PositionedFile>,
     /// The beginning of the next line.
     head: Vec<u8>,
     /// Lines that were read before their turn.
@@ -96,7 +95,7 @@ pub(super) struct TaskLines {
 impl TaskLines {
     pub(super) fn open(directory: &Path) -> io::Result<Self> {
         let file = lines::open(&directory.join(TASKS))?;
-        let is_long = file.get_ref().metadata()?.len() > SAMPLE_BYTES;
+        let is_long = file.get_ref().size()? > SAMPLE_BYTES;
         Ok(Self {
             file,
             head: Vec::new(),
@@ -190,7 +189,7 @@ impl TaskLine {
             let Ok(found) = serde_json::from_slice::<TaskRow>(&self.line) else { return false };
             row = row.with_facts_of(found);
         }
-        let fits = row.to_line() == self.line;
+        let fits = row.to_line() == self.line || row.differs_in_unicode_form(&self.line);
         let withdrawn = row.narrow(|purpose| words.allows(member.submission, purpose));
         if fits && !withdrawn.is_empty() && words.against(member.submission).is_none() {
             tally.purposes_narrowed(member.submission, &withdrawn);

@@ -122,3 +122,38 @@ fn litter_is_listed_and_never_handed_over() {
     let strict = Pairs::open_strictly(&directory, &trust, None, None).unwrap().read().unwrap();
     assert_eq!((strict.pairs.len(), strict.findings[0].code), (1, "file-extra"));
 }
+
+#[test]
+fn an_extra_file_is_named_and_costs_no_member() {
+    let extras = |directory: &Path| {
+        let member = directory.join("submissions").join(TASKS[0]);
+        for name in
+            ["request/__pycache__/a.pyc", "notes.txt", "deliverable/.ipynb_checkpoints/a.ipynb"]
+        {
+            write(&member, name, b"x");
+        }
+        std::os::unix::fs::symlink("/", member.join("data")).unwrap();
+    };
+    let (submissions, codes) = read(&Released::new(), extras).unwrap();
+    assert_eq!((submissions, codes), (TASKS.map(str::to_owned).to_vec(), vec!["file-extra"; 3]));
+}
+
+#[test]
+fn members_are_read_by_position_until_the_directory_changes() {
+    let (mut released, folder) = (Released::new(), tempfile::tempdir().unwrap());
+    released.says(TASKS[0], SubmissionStatus::Withdrawn, vec![]);
+    let trust = write(folder.path(), "trust.policy", &released.world.policy().to_bytes());
+    let directory = folder.path().join("release");
+    released.write(&directory);
+    let index = Pairs::open(&directory, &trust, None, None).unwrap().into_index();
+    assert_eq!((index.positions(), index.findings()[0].code), (vec![1], "withdrawn"));
+    let (pair, _) = index.get(1).unwrap().pair.unwrap();
+    assert_eq!(pair.submission.to_string(), TASKS[1]);
+    assert!(index.get(0).is_none());
+    write(&directory, &pair.request[0].path, b"changed");
+    let checked = index.get(1).unwrap();
+    assert_eq!((checked.pair.is_none(), checked.findings[0].code), (true, "file-changed"));
+    assert!(index.is_current());
+    write(&directory, "SHA256SUMS", b"as a writer leaves it");
+    assert!(!index.is_current());
+}

@@ -511,7 +511,18 @@ fn names_that_a_file_system_changed_are_told_from_other_files() {
         let side = directory.join("submissions").join(TASK).join("request");
         fs::rename(side.join("résumé.txt"), side.join("re\u{301}sume\u{301}.txt")).unwrap();
     };
-    assert_eq!(codes(&Released::new().verified(decomposed)), ["file-not-normalized"]);
+    assert_eq!(codes(&Released::new().verified(decomposed)), [""; 0]);
+    let copy_as = |directory: &Path, name: &str| {
+        let side = directory.join("submissions").join(TASK).join("request");
+        fs::copy(side.join("résumé.txt"), side.join(name)).unwrap();
+    };
+    let both = |directory: &Path| copy_as(directory, "re\u{301}sume\u{301}.txt");
+    assert_eq!(codes(&Released::new().verified(both)), ["file-extra"]);
+    let ambiguous = |directory: &Path| {
+        copy_as(directory, "re\u{301}sumé.txt");
+        decomposed(directory);
+    };
+    assert_eq!(codes(&Released::new().verified(ambiguous)), ["file-extra", "file-not-normalized"]);
     let folder = |directory: &Path| {
         let path = directory.join("submissions").join(TASK).join("request/résumé.txt");
         fs::remove_file(&path).unwrap();

@@ -134,7 +134,7 @@ fn saved_again(consumer: &Consumer, files: &Files) {
         files.iter().map(|(name, bytes)| (rename(name), bytes.clone())).collect()
     };
     consumer.judge(&renamed(|name| name.replace('/', "\\")), true, "3 submissions");
-    consumer.judge(&renamed(|name| name.replace('é', "e\u{301}")), false, "the accents");
+    consumer.judge(&renamed(|name| name.replace('é', "e\u{301}")), true, "3 submissions");
     let mut wrapped = renamed(|name| format!("pilot 1.0/{name}"));
     for litter in ["__MACOSX/pilot 1.0/._members.jsonl", "pilot 1.0/statements/.DS_Store"] {
         wrapped.insert(litter.into(), b"Finder".into());
