@@ -11,6 +11,10 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use uuid::Uuid;
 
+/// The most members that one download may ask for again.
+#[doc(hidden)]
+pub const AGAIN_MAX: usize = 150;
+
 /// A release to create.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]

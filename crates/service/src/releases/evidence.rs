@@ -54,6 +54,8 @@ pub struct Download {
     pub(super) by: Thumbprint,
     /// The member after which it begins.
     pub(super) after: Option<Uuid>,
+    /// Members before that one which are sent all the same, ascending.
+    pub(super) again: Vec<Uuid>,
     /// What is there of the member that it begins with.
     pub(super) begun: Option<Begun>,
     /// Whether it is taken by a link, and nobody knows by whom.
@@ -67,6 +69,16 @@ impl Download {
     #[must_use]
     pub fn for_plain_tools(self) -> Self {
         Self { is_for_plain_tools: true, ..self }
+    }
+
+    /// The same with only the members in `again`, and those after `after`. The logged download covers them all.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn repairing(self, mut again: Vec<Uuid>, after: Option<Uuid>) -> Self {
+        again.retain(|id| Some(*id) <= after);
+        again.sort_unstable();
+        again.dedup();
+        Self { after, again, ..self }
     }
 
     /// The same without what is there of a member. If that one is not handed over any more, nothing is left out.
@@ -124,7 +136,16 @@ impl ReleasesService {
         let snapshot = self.position_for(&release.record).await?;
         let by = caller.key.thumbprint();
         let (is_by_link, is_for_plain_tools) = (false, false);
-        Ok(Download { release, snapshot, by, after, begun: None, is_by_link, is_for_plain_tools })
+        Ok(Download {
+            release,
+            snapshot,
+            by,
+            after,
+            again: Vec::new(),
+            begun: None,
+            is_by_link,
+            is_for_plain_tools,
+        })
     }
 
     /// The log as of a checkpoint that witnesses cosigned, if all that a release has to show is under one; else

@@ -17,7 +17,7 @@ use attestry_proof::{
     manifest::{Manifest, Role},
     release::{LINE_BYTES, Member, MemberOpenings},
 };
-use attestry_store::ledger::SubmissionRecord;
+use attestry_store::{ledger::SubmissionRecord, releases::MemberRecord};
 use attestry_vault::ObjectError;
 use bytes::{Buf as _, Bytes};
 use futures_util::{Stream, StreamExt as _, stream::BoxStream};
@@ -70,20 +70,46 @@ impl ReleasesService {
         // After the words: whoever has this checkpoint knows that all other members are still as released.
         archive.add("checkpoint", &download.snapshot.note)?;
         let mut known = HashSet::new();
-        let (release, mut after) = (download.release.record.id, download.after);
-        loop {
-            // One at a time: who is not to be handed over may change while others are sent.
-            let next = archive.wait(self.members_after(release, after, 1))?;
-            let Some(record) = next.first() else { return Ok(()) };
-            archive.wait(self.require_entitled(download))?;
-            if record.current {
-                self.write_member((&record.member, after), download, &mut known, archive)?;
-            } else {
-                let words = self.words_since(download, record.member.submission);
-                archive.add_statements(archive.wait(words)?)?;
+        for id in &download.again {
+            let before = id.as_u128().checked_sub(1).map(Uuid::from_u128);
+            if let Some(record) = self.next_member(download, before, archive)?
+                && record.member.submission == *id
+            {
+                self.write_record(&record, before, download, &mut known, archive)?;
             }
+        }
+        let mut after = download.after;
+        while let Some(record) = self.next_member(download, after, archive)? {
+            self.write_record(&record, after, download, &mut known, archive)?;
             after = Some(record.member.submission);
         }
+        Ok(())
+    }
+
+    /// Members are read one at a time, because one may lose its clearance while others are sent.
+    fn next_member(
+        &self,
+        download: &Download,
+        after: Option<Uuid>,
+        archive: &Archive<impl Write>,
+    ) -> io::Result<Option<MemberRecord>> {
+        Ok(archive.wait(self.members_after(download.release.record.id, after, 1))?.pop())
+    }
+
+    /// Writes the member that follows `before`, or the statuses that say why it is not sent.
+    fn write_record(
+        &self,
+        record: &MemberRecord,
+        before: Option<Uuid>,
+        download: &Download,
+        known: &mut HashSet<Thumbprint>,
+        archive: &mut Archive<impl Write>,
+    ) -> io::Result<()> {
+        archive.wait(self.require_entitled(download))?;
+        if record.current {
+            return self.write_member((&record.member, before), download, known, archive);
+        }
+        archive.add_statements(archive.wait(self.words_since(download, record.member.submission))?)
     }
 
     /// The list of members, unless it is there already; and the checkpoint under a name of its own, since

@@ -78,8 +78,8 @@ async fn download(
 ) -> Result<Response, Problem> {
     let link = app.service.open_link(&secret).await?;
     app.admit_download(link.holder).await.map_err(too_many)?;
-    let download = app.service.download_by_link(link, page.after).await?;
-    let download = download.going_on_in(page.begun());
+    let download = app.service.download_by_link(link, page.logged_after()).await?;
+    let download = page.narrow(download);
     let archive = Arc::clone(&app.service).send_release(download);
     // Members may be withdrawn meanwhile, so a position in bytes would lead elsewhere the next time.
     let no_ranges = [(header::ACCEPT_RANGES, HeaderValue::from_static("none"))];

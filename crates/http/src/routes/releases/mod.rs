@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use attestry_api::{
     problem::Problem,
-    releases::{ReleaseInfo, ReleaseRequest},
+    releases::{AGAIN_MAX, ReleaseInfo, ReleaseRequest},
 };
 use attestry_proof::{payload::withdrawal::Purpose, release::Member};
 use attestry_service::releases::restriction::Restriction;
-use attestry_service::releases::{Begun, NewRelease, ReleaseTold};
+use attestry_service::releases::{Begun, Download, NewRelease, ReleaseTold};
 use attestry_store::ledger::KeyRecord;
 use axum::{
     Json,
@@ -224,7 +224,7 @@ pub(super) struct After {
     /// Resume an interrupted download after the member with this submission ID; empty to start from
     /// the beginning.
     #[serde(default, deserialize_with = "or_nothing")]
-    pub after: Option<Uuid>,
+    after: Option<Uuid>,
     /// The next member, if it was partly downloaded.
     within: Option<Uuid>,
     /// How many of its files are complete, counted from the start of its lists.
@@ -233,13 +233,33 @@ pub(super) struct After {
     /// How many bytes of the next file were downloaded.
     #[serde(default)]
     bytes: u64,
+    /// Members up to `after` to send again, to repair a copy: at most 150 submission IDs, separated
+    /// by commas.
+    #[serde(default, deserialize_with = "submission_ids")]
+    #[param(value_type = Option<String>)]
+    again: Vec<Uuid>,
 }
 
 impl After {
-    /// The member in which the download broke off.
-    pub(super) fn begun(&self) -> Option<Begun> {
+    /// The member after which the download is logged as beginning.
+    pub(super) fn logged_after(&self) -> Option<Uuid> {
+        self.after.filter(|_| self.again.is_empty())
+    }
+
+    /// Leaves out of a download what the client has.
+    pub(super) fn narrow(self, download: Download) -> Download {
         let files = usize::try_from(self.files).unwrap_or(usize::MAX);
-        self.within.map(|submission| Begun { submission, files, bytes: self.bytes })
+        let begun = self.within.map(|submission| Begun { submission, files, bytes: self.bytes });
+        download.going_on_in(begun).repairing(self.again, self.after)
+    }
+}
+
+fn submission_ids<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Uuid>, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    let ids = text.split_terminator(',').map(Uuid::try_parse).collect::<Result<Vec<_>, _>>();
+    match ids.map_err(serde::de::Error::custom)? {
+        ids if ids.len() <= AGAIN_MAX => Ok(ids),
+        _ => Err(serde::de::Error::custom(format_args!("list at most {AGAIN_MAX} members"))),
     }
 }
 
@@ -279,8 +299,9 @@ async fn content(
 ) -> Result<Response, Problem> {
     let (which, session) =
         ((program.as_str(), version.as_str()), session_method(caller.session.as_ref()));
-    let download = app.service.download_release(&caller.key, which, page.after, session).await?;
-    let download = download.going_on_in(page.begun());
+    let download =
+        app.service.download_release(&caller.key, which, page.logged_after(), session).await?;
+    let download = page.narrow(download);
     let download = if listed { download.for_plain_tools() } else { download };
     let archive = Arc::clone(&app.service).send_release(download);
     Ok((private("application/x-tar"), Body::from_stream(archive)).into_response())
