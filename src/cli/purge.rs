@@ -4,7 +4,7 @@ use std::{path::PathBuf, process::ExitCode};
 
 use attestry_proof::payload::{consumer::Leftover, recall::Disposition};
 use attestry_sdk::{
-    Error, Event, Progress,
+    Event, Progress,
     purge::{Affected, Leftovers, Purge, Purged, parse_leftover, purge},
 };
 use attestry_terminal::{block_on, show_event};
@@ -70,11 +70,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         event => show_event(event, &output),
     });
     let purged = block_on(async {
-        let result = purge(&arguments.caller.connect().await?, &request, &progress).await;
-        if let Err(Error::NotVerified { report, .. }) = &result {
-            output.line(report.to_text(output.has_color()).trim_end());
-        }
-        Ok(result?)
+        Ok(purge(&arguments.caller.connect().await?, &request, &progress).await?)
     })?;
     if purged.is_unconfirmed {
         output.line("  the deletion is not confirmed yet: to sign a confirmation, run the same command with");
@@ -129,7 +125,9 @@ fn print_purged(purged: &Purged, output: &Output) {
     if purged.is_lost {
         return output.caution("a restore lost this release, so none of it may be used; ask the program for a new release");
     }
-    output.line("  the rest of the release verifies");
+    if purged.intact {
+        output.line("  the rest of the release verifies");
+    }
     if purged.is_download_lost {
         output.caution("a restore lost the part of the log that this download came from; for updates, export the release into a new directory");
     }

@@ -62,6 +62,7 @@ mod restore_recalls;
 mod review;
 mod second_reader;
 mod serve;
+mod shared_release;
 mod shown;
 mod submit;
 mod sync;

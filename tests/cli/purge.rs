@@ -84,7 +84,7 @@ pub fn published(scene: &Scene, not_usable: u32) {
 }
 
 /// Places a hold that names the lab; answers with its id.
-fn hold(scene: &Scene, scope: &[&str]) -> String {
+pub fn hold(scene: &Scene, scope: &[&str]) -> String {
     scene.join("pilot", "legal", "lena");
     let matter = ["--matter", "Example v. Example", "--authority", "A letter of 2 February."];
     let lab = scene.thumbprint("lab");
@@ -93,7 +93,7 @@ fn hold(scene: &Scene, scope: &[&str]) -> String {
     scene.run("lena", &place).exits(DONE).json()["hold"].as_str().unwrap().to_owned()
 }
 
-fn end_hold(scene: &Scene, hold: &str) {
+pub fn end_hold(scene: &Scene, hold: &str) {
     scene
         .run("lena", &["hold", "release", hold, "--reason", "It is settled.", "--yes"])
         .exits(DONE);
@@ -122,10 +122,12 @@ fn a_hold_on_one_member_passes_and_keeps_no_other() {
     let (code, report) = released.verify(&scene.path("release"), &["--status", &state]);
     assert_eq!((code, &report["releases"][0]["members_read"]), (DONE, &json!(1)), "{report}");
     assert_eq!(purge()["cleared_anew"], json!([]));
-    assert_eq!(released.export("1.0", "meanwhile").1["usable_again"], json!([held]));
     // The lab has it in the other directory, so it is not said to be gone.
     let purged = scene.run("lab", &["purge", &scene.at("meanwhile")]).exits(DONE).json();
     assert_eq!(purged["taken_back"], json!([other]));
+    let (code, exported) = released.export("1.0", "meanwhile");
+    let outcome = [&exported["usable_again"], &exported["submissions"]];
+    assert_eq!((code, outcome), (DONE, [&json!([]), &json!(1)]), "{exported}");
 }
 
 #[test]
@@ -415,28 +417,100 @@ fn litter_never_blocks_it_and_copies_out_of_its_reach_are_named() {
 }
 
 #[test]
-fn nothing_is_deleted_before_what_remains_verifies() {
+fn an_unfinished_purge_keeps_another_directory_from_confirming() {
     let taken = Taken::new();
-    let gone = &taken.released.ids[1];
-    fs::write(taken.directory.join("notes.txt"), "mine").unwrap();
-    let refused = taken.purge(&[]).exits(REFUSED).json();
-    assert!(refused["error"].as_str().unwrap().contains("release.purge"), "{refused}");
-    let staged = names(&taken.staging());
-    assert!(staged.iter().any(|name| name.contains(gone)), "{staged:?}");
-    assert_eq!(codes(&taken.released.verify(&taken.directory, &[]).1), ["file-extra"]);
-    // Whoever begins anew beside it still has these copies; an export that broke off at once goes on.
-    let scene = &taken.released.scene;
+    let (scene, gone) = (&taken.released.scene, &taken.released.ids[1]);
+    fs::create_dir_all(taken.staging().join("submissions")).unwrap();
+    let member = Path::new("submissions").join(gone);
+    fs::rename(taken.directory.join(&member), taken.staging().join(&member)).unwrap();
+    // An export that an earlier version began, and that broke off at once, goes on.
     fs::create_dir(scene.path("anew")).unwrap();
     fs::write(scene.path("anew/members.jsonl.part"), "{").unwrap();
     assert_eq!(taken.released.export("1.0", "anew").0, DONE);
     let refused = scene.run("lab", &[&["purge", &scene.at("anew")], &ALL_GONE[..]].concat());
     let refused = refused.exits(REFUSED).json();
     assert!(refused["error"].as_str().unwrap().contains("unfinished purge"), "{refused}");
-    // As after a crash between the two: the same command goes on.
-    fs::remove_file(taken.directory.join("notes.txt")).unwrap();
-    let purged = taken.purge(&[]).exits(DONE).json();
-    assert_eq!(purged["removed"], json!([]), "it was moved before");
+    taken.purge(&[]).exits(DONE);
     taken.require_purged();
+}
+
+#[test]
+fn recalled_work_is_deleted_whatever_else_is_damaged() {
+    let taken = Taken::new();
+    let [kept, gone] = &taken.released.ids;
+    let whole = copied(&taken.directory, &taken.released.scene.path("whole"));
+    let statement = names(&whole).into_iter().find(|it| it.ends_with("-release.cose")).unwrap();
+    let (notes, mail) = (
+        format!("submissions/{kept}/notes.txt"),
+        format!("submissions/{kept}/request/request/mail.txt"),
+    );
+    let parts = [
+        &notes,
+        &mail,
+        "openings.jsonl",
+        "attestations.cose",
+        "checkpoint",
+        &statement,
+        "members.jsonl",
+    ];
+    for (number, part) in parts.into_iter().enumerate() {
+        match number % 2 {
+            0 => fs::write(taken.directory.join(part), "Mine.\n").unwrap(),
+            _ => fs::remove_file(taken.directory.join(part)).unwrap(),
+        }
+        let run = taken.purge(&[]).exits(DONE);
+        let (purged, is_intact) = (run.json(), part == "members.jsonl");
+        assert_eq!(
+            (&purged["removed"], &purged["intact"]),
+            (&json!([gone]), &json!(is_intact)),
+            "{part}"
+        );
+        assert_eq!(run.stderr.contains("does not verify"), !is_intact, "{part}: {}", run.stderr);
+        let left = names(&taken.directory);
+        assert!(!left.iter().any(|it| it.contains(gone)) && !taken.staging().exists(), "{part}");
+        assert!(left.iter().any(|it| it.contains(kept) && it.ends_with("large.bin")), "{part}");
+        assert!(!fs::read_to_string(taken.directory.join("tasks.jsonl")).unwrap().contains(gone));
+        fs::remove_dir_all(&taken.directory).unwrap();
+        copied(&whole, &taken.directory);
+    }
+}
+
+#[test]
+fn nothing_is_signed_while_stray_files_have_recalled_work() {
+    let taken = Taken::new();
+    let (scene, [kept, gone]) = (&taken.released.scene, &taken.released.ids);
+    let at = |name: &str| taken.directory.join(name);
+    let (own, other) = (format!("submissions/{gone}"), format!("submissions/{kept}"));
+    fs::create_dir_all(at(&format!("{other}/.ipynb_checkpoints"))).unwrap();
+    let checkpoint = format!("{other}/.ipynb_checkpoints/data.bin");
+    fs::copy(at(&format!("{own}/deliverable/work/large.bin")), at(&checkpoint)).unwrap();
+    fs::copy(at("tasks.jsonl"), at("tasks.jsonl.bak")).unwrap();
+    let mut tar = Command::new("tar");
+    tar.args(["-czf", "backup.tgz", "-C", &own, "deliverable"]).current_dir(&taken.directory);
+    assert!(tar.status().unwrap().success());
+    fs::write(at(&format!("{own}/thoughts.txt")), "Mine.").unwrap();
+    // Neither a mention of the task nor a copy of a file that another member has is recalled work.
+    fs::write(at("notes.txt"), format!("Task {gone} is hard.")).unwrap();
+    fs::copy(at(&format!("{own}/request/request/mail.txt")), at("mail.txt")).unwrap();
+
+    let thoughts = scene.path(&format!("release.saved/1/{own}/thoughts.txt"));
+    let mut copies = [at("backup.tgz"), at(&checkpoint), at("tasks.jsonl.bak"), thoughts.clone()];
+    let purged = taken.purge(&[]).exits(DONE).json();
+    assert_eq!((&purged["removed"], &purged["copies"]), (&json!([gone]), &json!(copies)));
+    assert_eq!(fs::read_to_string(&thoughts).unwrap(), "Mine.");
+    // The release no longer has the hashes, and one copy has moved.
+    fs::rename(&copies[1], at("moved")).unwrap();
+    copies[1] = at("moved");
+    for copy in &copies {
+        let refused = taken.purge(&ALL_GONE).exits(REFUSED).json();
+        assert!(refused["error"].as_str().unwrap().contains(copy.to_str().unwrap()), "{refused}");
+        fs::remove_file(copy).unwrap();
+    }
+    assert_eq!(
+        taken.purge(&ALL_GONE).exits(DONE).json()["confirmed"][0]["kind"],
+        "purge-confirmed"
+    );
+    assert!(at("notes.txt").exists() && !scene.path("release.saved").exists());
 }
 
 /// Wherever it is killed, the other member stays whole and the next run ends it.
@@ -490,7 +564,7 @@ fn what_is_no_release_or_leads_out_of_it_is_refused() {
     let elsewhere = scene.path("elsewhere");
     fs::rename(&member, &elsewhere).unwrap();
     symlink(&elsewhere, &member).unwrap();
-    assert!(purge(&taken.directory).contains("nothing was moved"));
+    assert!(purge(&taken.directory).contains("is a link, so it was not deleted"));
     fs::remove_file(&member).unwrap();
     fs::rename(&elsewhere, &member).unwrap();
     let submissions = taken.directory.join("submissions");
@@ -517,12 +591,7 @@ fn what_is_no_release_or_leads_out_of_it_is_refused() {
     };
     assert_eq!(kept(names(&taken.directory)), kept(before));
 
-    // The members of another release, or of another log.
-    let members = taken.directory.join("members.jsonl");
-    let listed = fs::read_to_string(&members).unwrap();
-    fs::write(&members, listed.lines().next().unwrap().to_owned() + "\n").unwrap();
-    taken.purge(&[]).exits(REFUSED);
-    fs::write(&members, listed).unwrap();
+    // A release of another log.
     let other = Scene::new();
     let directory = taken.directory.to_str().unwrap();
     other.run("me", &["purge", directory]).exits(REFUSED);

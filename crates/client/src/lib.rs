@@ -660,6 +660,17 @@ pub fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
 }
 
 fn write_private(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    // A new file replaces the old one in one step, so that a process with the same output folder never reads half of it.
+    // A link or a device is written through instead, and so is a file in a folder that is read-only.
+    let folder = path.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    if !path.symlink_metadata().is_ok_and(|it| !it.is_file() || it.permissions().readonly())
+        && let Ok(mut fresh) = tempfile::Builder::new().prefix(".#attestry-").tempfile_in(folder)
+    {
+        fresh.write_all(bytes)?;
+        if fresh.persist(path).is_ok() {
+            return Ok(());
+        }
+    }
     let mut options = File::options();
     options.write(true).create(true).truncate(true);
     #[cfg(unix)]

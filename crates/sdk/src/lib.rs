@@ -9,6 +9,7 @@
 #![forbid(unsafe_code)]
 
 pub mod answers;
+mod directory;
 pub mod download;
 mod error;
 pub mod login;

@@ -56,6 +56,8 @@ pub enum Event<'a> {
     Logged(&'a Logged),
     /// Something that the user should know.
     Warning(&'a Warning),
+    /// Another process is updating the release's directory. This sentence says which, and comes every few seconds.
+    Waiting(&'a str),
 }
 
 /// A step that can take long.
@@ -139,6 +141,12 @@ pub enum Warning {
     CopiesInRuns(Vec<PathBuf>),
     /// These folders of Inspect AI may have purged work.
     InspectCaches(Vec<PathBuf>),
+    /// Edited, damaged or extra files were moved out of a release, to these paths.
+    FilesSaved(Vec<PathBuf>),
+    /// These files in or beside a release are copies of purged work, or were in its folders.
+    StrayCopies(Vec<PathBuf>),
+    /// The rest of this release does not verify after a purge.
+    ReleaseDamaged(PathBuf),
 }
 
 impl fmt::Display for Warning {
@@ -193,6 +201,9 @@ impl fmt::Display for Warning {
             Self::SentToGraders(names) => write!(f, "you named graders as recipients of the recalled work: {names:?}; have them delete their copies, or declare those as remaining"),
             Self::CopiesInRuns(paths) => write!(f, "recalled work is still in {paths:?}; pass run folders with --runs, and purge other releases by themselves"),
             Self::InspectCaches(paths) => write!(f, "Inspect's own folders may still have text of the recalled work: {paths:?}; delete them unless a legal hold applies"),
+            Self::FilesSaved(paths) => write!(f, "edited, damaged or extra files were moved out of the release, and are kept as {}", some_paths(paths)),
+            Self::StrayCopies(paths) => write!(f, "recalled work may still be in {}; delete each file that has any, and move the others elsewhere", some_paths(paths)),
+            Self::ReleaseDamaged(path) => write!(f, "the rest of {} does not verify; `attestry verify` lists the findings, and exporting again repairs damage", path.display()),
             Self::NoPrompt => f.write_str("the task has no prompt; put the instructions into a text file, and name it with --prompt"),
             Self::LinksRemoved(count) => write!(
                 f,
@@ -210,6 +221,18 @@ impl fmt::Display for Warning {
                 path.display()
             ),
         }
+    }
+}
+
+/// The first few of a list of paths, for a message.
+pub(crate) fn some_paths(paths: &[PathBuf]) -> String {
+    const SHOWN: usize = 10;
+    let shown =
+        Vec::from_iter(paths.iter().take(SHOWN).map(|it| it.display().to_string())).join(", ");
+    let shown = crate::selection::printable(&shown);
+    match paths.len().saturating_sub(SHOWN) {
+        0 => shown.to_string(),
+        more => format!("{shown} and {more} more"),
     }
 }
 

@@ -6,7 +6,10 @@ pub use attestry_proof::payload::consumer::{RunKind, UsedMembers};
 use std::path::Path;
 
 use attestry_api::releases::uses::UseInfo;
-use attestry_client::{Client, failure::Failure};
+use attestry_client::{
+    Client,
+    failure::{Failure, REFUSED},
+};
 use attestry_platform::keys::Signer as _;
 use attestry_proof::{
     payload::{
@@ -69,7 +72,7 @@ impl RecordedUse {
     }
 }
 
-/// Signs that a run used a release. Repeating the call records nothing new. A use for another purpose than the
+/// Signs that a run used a release. Repeating the call records nothing new, even at the same time. A use for another purpose than the
 /// release permits is signed with an exception to that clause.
 ///
 /// # Errors
@@ -99,11 +102,7 @@ pub async fn record_use(
                 results,
                 members: run.members,
             };
-            if let Some(existing) = find_recorded(client, &body).await? {
-                if let Some(out) = &signing.out {
-                    // An interrupted call has left the payload there, but perhaps no receipt.
-                    save_logged(client, LeafIndex(existing.index), "use", out).await?;
-                }
+            if let Some(existing) = find_and_save(client, &body, signing).await? {
                 return Ok(RecordedUse::Existing(existing));
             }
             let mut exceptions = signing.exceptions.clone();
@@ -112,11 +111,32 @@ pub async fn record_use(
                 let text = format!("The release is for {purpose}, but was used for {kind}.");
                 exceptions.push(("purpose".to_owned(), parse_field("the exception", &text)?));
             }
-            let logged = signing.sign_with_exceptions(client, body, exceptions).await?;
+            let logged = match signing.sign_with_exceptions(client, body.clone(), exceptions).await
+            {
+                // Another process may have recorded the same use since the first look.
+                Err(refusal) if refusal.code() == REFUSED && refusal.status().is_some() => {
+                    let existing = find_and_save(client, &body, signing).await.ok().flatten();
+                    return Ok(RecordedUse::Existing(existing.ok_or(refusal)?));
+                }
+                logged => logged?,
+            };
             progress.emit(Event::Logged(&logged));
             Ok(RecordedUse::New(logged))
         })
         .await
+}
+
+async fn find_and_save(
+    client: &Client,
+    body: &Use,
+    signing: &SigningOptions,
+) -> Result<Option<UseInfo>, Failure> {
+    let existing = find_recorded(client, body).await?;
+    if let (Some(existing), Some(out)) = (&existing, &signing.out) {
+        // An interrupted call has left the payload there, but perhaps no receipt.
+        save_logged(client, LeafIndex(existing.index), "use", out).await?;
+    }
+    Ok(existing)
 }
 
 /// This key's earlier record of the same use, if any.

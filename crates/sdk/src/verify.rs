@@ -53,26 +53,45 @@ pub fn verify(
     is_strict: bool,
     progress: &Progress,
 ) -> Result<Report, Error> {
-    progress.check()?;
     let replayer = Replayer::default();
     let replay = |pack: &mut PackReport| replay_decisions(pack, &replayer);
+    showing(progress, |counters| {
+        if is_strict {
+            attestry_verify::run_strictly(arguments, counters, &replay)
+        } else {
+            attestry_verify::run_replaying(arguments, counters, &replay)
+        }
+    })
+}
+
+/// As [`verify`], for the process that holds the lock of the release's directory.
+pub(crate) fn verify_as_writer(
+    arguments: &Arguments,
+    progress: &Progress,
+) -> Result<Report, Error> {
+    showing(progress, |counters| attestry_verify::run_as_writer(arguments, counters))
+}
+
+/// Runs a verification, and passes its progress on.
+fn showing(
+    progress: &Progress,
+    run: impl FnOnce(&attestry_verify::release::Progress) -> Result<Report, attestry_verify::InputError>,
+) -> Result<Report, Error> {
+    progress.check()?;
     let counters = &attestry_verify::release::Progress::default();
     let _stage = progress.start(Stage::Verifying, None);
     let report = thread::scope(|scope| {
         let (_running, ended) = mpsc::channel::<()>();
         scope.spawn(move || {
             while ended.recv_timeout(REPORT_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                counters.take_wait_report().iter().for_each(|it| progress.emit(Event::Waiting(it)));
                 progress.emit(Event::Verifying(counters));
                 if progress.check().is_err() {
                     counters.cancel();
                 }
             }
         });
-        if is_strict {
-            attestry_verify::run_strictly(arguments, counters, &replay)
-        } else {
-            attestry_verify::run_replaying(arguments, counters, &replay)
-        }
+        run(counters)
     });
     progress.check()?;
     Ok(report.map_err(Failure::usage)?)
@@ -95,7 +114,7 @@ fn replay_decisions(pack: &mut PackReport, replayer: &Replayer) {
 }
 
 /// Finding codes for a member that is on disk but not cleared.
-pub(crate) const NOT_CLEARED_CODES: [&str; 5] =
+const NOT_CLEARED_CODES: [&str; 5] =
     ["withdrawn", "quarantined", "erased", "not-cleared", "cleared-anew"];
 
 /// Whether nothing is damaged or unproven, although members of a release may be suspended or recalled.

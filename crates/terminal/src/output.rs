@@ -68,6 +68,11 @@ impl Output {
         }
     }
 
+    /// A line of progress on standard error, in JSON mode too.
+    pub(crate) fn status(&self, text: impl Display) {
+        let _gone = writeln!(std::io::stderr().lock(), "{text}");
+    }
+
     /// A heading.
     pub fn heading(&self, text: impl Display) {
         self.line(format_args!("\n{}", self.paint(&text.to_string(), 1)));

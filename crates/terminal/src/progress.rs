@@ -21,6 +21,7 @@ pub fn show_progress(output: &Output) -> Progress {
 pub fn show_event(event: Event<'_>, output: &Output) {
     match event {
         Event::Warning(warning) => output.caution(warning),
+        Event::Waiting(report) => output.status(report),
         _ if output.is_json() => {}
         Event::Started { stage, bytes } => {
             *BAR.lock().unwrap_or_else(PoisonError::into_inner) = Some(new_bar(stage, bytes));

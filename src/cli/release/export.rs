@@ -18,7 +18,7 @@ pub struct Arguments {
     /// Release version.
     #[arg(id = "release-version", value_name = "VERSION")]
     version: String,
-    /// Destination: a new directory, or one with an interrupted download of this release.
+    /// Destination: a new directory, or a copy of this release to resume, update or repair.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
     /// Succeed if the release is intact, even though members are suspended or recalled. tasks.jsonl leaves them out.
@@ -41,6 +41,12 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
 /// Prints the verifier's report on a download.
 pub(super) fn report_download(downloaded: &Downloaded, output: &Output) -> ExitCode {
     output.line(downloaded.report.to_text(output.has_color()).trim_end());
+    if !downloaded.repaired.is_empty() && downloaded.intact {
+        output.line(format_args!(
+            "Members that were damaged or missing: {}.",
+            downloaded.repaired.len()
+        ));
+    }
     if downloaded.intact && !downloaded.verified {
         output.line("The release is intact, but these members must not be used. tasks.jsonl has only the others.");
     }

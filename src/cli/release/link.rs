@@ -37,7 +37,7 @@ pub struct LinkArguments {
 pub struct FetchArguments {
     /// The link from `attestry release link`.
     link: String,
-    /// Destination: a new directory, or one with an interrupted download of this release.
+    /// Destination: a new directory, or a copy of this release to resume, update or repair.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
     /// Trust policy of the log, used to verify the release.

@@ -84,7 +84,9 @@ fn a_part_that_was_blown_up_is_refused_in_bounded_memory() {
             limited.arg(inner.get_program()).args(inner.get_args());
             limited.stdout(std::process::Stdio::piped()).stderr(std::process::Stdio::piped());
             let run = finish(limited);
-            assert!([1, 2].contains(&run.code), "{part}, {}: {}", arguments[0], run.stderr);
+            let is_noticed =
+                [1, 2].contains(&run.code) || run.code == DONE && run.stderr.contains("warning:");
+            assert!(is_noticed, "{part}, {}: {}", arguments[0], run.stderr);
         }
     }
     let (code, report) = released.verify(&scene.path("blown-0"), &[]);

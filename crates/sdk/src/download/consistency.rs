@@ -8,7 +8,8 @@ use attestry_export::consistency_json;
 use attestry_proof::{cose::statement::MAX_STATEMENT_BYTES, log::checkpoint::SignedCheckpoint};
 use attestry_verify::release::{CHECKPOINT, STATEMENTS, is_litter, read_whole};
 
-use super::unusable;
+use super::evidence::write_statement;
+use crate::directory::Writer;
 
 /// Writes a proof for each earlier checkpoint of a directory.
 ///
@@ -16,16 +17,17 @@ use super::unusable;
 /// A [`Failure`] if a request fails, or the directory cannot be read or written.
 pub(super) async fn write_consistency_proofs(
     client: &Client,
-    directory: &Path,
+    writer: &Writer,
 ) -> Result<(), Failure> {
-    let unusable = |error: io::Error| unusable(directory, &error);
+    let (directory, unusable) = (writer.directory(), |error: io::Error| writer.unusable(&error));
     let newest = checkpoint_size(&directory.join(CHECKPOINT)).map_err(unusable)?;
     let folder = directory.join(STATEMENTS);
     for earlier in checkpoint_sizes(&folder).map_err(unusable)? {
+        let name = format!("{earlier}-{newest}.json");
         if earlier < newest {
             let path = client.consistency(earlier, newest).await?;
             let proof = consistency_json(earlier, newest, &path);
-            fs::write(folder.join(format!("{earlier}-{newest}.json")), proof).map_err(unusable)?;
+            write_statement(writer, &name, proof.as_ref()).map_err(unusable)?;
         }
     }
     remove_obsolete_proofs(&folder, newest).map_err(unusable)

@@ -15,6 +15,7 @@ use attestry_export::{
 use attestry_proof::{
     cose::statement::MAX_STATEMENT_BYTES,
     format::{Feature, FormatVersion},
+    hash::Hash,
     manifest::Manifest,
     release::MemberOpenings,
 };
@@ -26,20 +27,28 @@ use attestry_verify::release::{
 use uuid::Uuid;
 
 use super::task_order;
-use crate::scan::files::sha256_of;
+use crate::{directory::remove_all, scan::files::sha256_of};
 
 const README: &str = "README.md";
 const CROISSANT: &str = "croissant.json";
 const PROVENANCE: &str = "provenance.json";
-const SUMS: &str = "SHA256SUMS";
+pub(super) const SUMS: &str = "SHA256SUMS";
 
-/// Writes the documents. The files on disk must match the manifests.
+/// The documents that [`SUMS`] lists.
+pub(super) const LISTED: [&str; 5] = [TASKS, FILE_LIST, README, CROISSANT, PROVENANCE];
+
+/// Writes the documents into a directory that no other process uses. The files on disk must match the manifests.
 pub fn write(directory: &Path) -> io::Result<Card> {
-    write_for(FormatVersion::LATEST, directory)
+    generate(FormatVersion::LATEST, directory, directory)
 }
 
-/// As [`write()`], for the verifiers of a format version.
-pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<Card> {
+/// `None` unless it is a regular file that can be read.
+pub(super) fn hash_of(path: &Path) -> Option<Hash> {
+    path.is_file().then(|| sha256_of(path).ok()).flatten()
+}
+
+/// Writes the documents of `directory` into `out`.
+pub(super) fn generate(format: FormatVersion, directory: &Path, out: &Path) -> io::Result<Card> {
     let has = |name: &str| directory.join(name).symlink_metadata().is_ok();
     // A directory that earlier tools wrote stays readable for them.
     let is_plain = !format.supports(Feature::LoaderFiles) && has(README) && !has(FILE_LIST);
@@ -47,10 +56,8 @@ pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<C
     let mut statements = names(&directory.join(STATEMENTS))?;
     statements.sort_unstable();
     for name in &statements {
-        card.add_statement(&read_whole(
-            &directory.join(STATEMENTS).join(name),
-            MAX_STATEMENT_BYTES,
-        )?);
+        let path = directory.join(STATEMENTS).join(name);
+        card.add_statement(&read_whole(&path, MAX_STATEMENT_BYTES).unwrap_or_default());
     }
     let mut stated: HashMap<Uuid, StatedFacts> = HashMap::new();
     for statement in Statements::open(&directory.join(ATTESTATIONS))? {
@@ -63,10 +70,11 @@ pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<C
     let set = EvaluationSet::open(directory);
     let purpose = card.release.as_ref().map(|release| release.purpose);
     card.unavailable = purpose.map(|purpose| set.unavailable(purpose)).unwrap_or_default();
-    let mut sums = BufWriter::new(recreate(&directory.join(SUMS))?);
+    let partial_sums = out.join(format!("{SUMS}.part"));
+    let mut sums = BufWriter::new(recreate(&partial_sums)?);
     let mut openings = OpeningsLines::open(&directory.join(OPENINGS))?;
-    let mut tasks = BufWriter::new(recreate(&directory.join(TASKS))?);
-    let files = (!is_plain).then(|| recreate(&directory.join(FILE_LIST)));
+    let mut tasks = BufWriter::new(recreate(&out.join(TASKS))?);
+    let files = (!is_plain).then(|| recreate(&out.join(FILE_LIST)));
     let mut files = files.transpose()?.map(BufWriter::new);
     let (mut line, mut order) = (Vec::new(), TaskOrder::for_format(format));
     while openings.read(&mut line)? {
@@ -83,6 +91,10 @@ pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<C
             continue;
         }
         let row = set.row(&member, &stated.remove(&member.submission).unwrap_or_default());
+        // Loaders would take it for a task without a prompt.
+        if row.is_damaged() {
+            continue;
+        }
         for purpose in row.permitted_purposes() {
             *card.permitted.entry(*purpose).or_default() += 1;
         }
@@ -92,14 +104,15 @@ pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<C
         files.iter_mut().try_for_each(|files| list_files(directory, &member, files))?;
     }
     tasks.flush()?;
-    task_order::apply(order, &directory.join(TASKS))?;
+    task_order::apply(order, &out.join(TASKS))?;
     files.iter_mut().try_for_each(BufWriter::flush)?;
-    let readme =
-        format!("{}\n{}", front_matter(sha256_of(&directory.join(TASKS))?), card.to_markdown());
-    recreate(&directory.join(README))?.write_all(readme.as_bytes())?;
-    recreate(&directory.join(PROVENANCE))?.write_all(&provenance(&card).unwrap_or_default())?;
+    let readme = format!("{}\n{}", front_matter(sha256_of(&out.join(TASKS))?), card.to_markdown());
+    recreate(&out.join(README))?.write_all(readme.as_bytes())?;
+    recreate(&out.join(PROVENANCE))?.write_all(&provenance(&card).unwrap_or_default())?;
+    let place =
+        |name: &str| if LISTED.contains(&name) { out.join(name) } else { directory.join(name) };
     let listing = |name: &'static str| {
-        let path = directory.join(name);
+        let path = place(name);
         io::Result::Ok(Listing {
             name,
             size: fs::metadata(&path)?.len(),
@@ -113,37 +126,26 @@ pub(crate) fn write_for(format: FormatVersion, directory: &Path) -> io::Result<C
         let listings = [members, tasks, listing(FILE_LIST)?];
         (with_tasks(&card, &listings), listings.into())
     };
-    recreate(&directory.join(CROISSANT))?.write_all(&metadata.unwrap_or_default())?;
+    recreate(&out.join(CROISSANT))?.write_all(&metadata.unwrap_or_default())?;
     for Listing { name, sha256, .. } in listings {
         writeln!(sums, "{sha256}  {name}")?;
     }
-    for name in [ATTESTATIONS, CHECKPOINT, CROISSANT, OPENINGS, PROVENANCE, README] {
-        writeln!(sums, "{}  {name}", sha256_of(&directory.join(name))?)?;
-    }
-    for name in statements {
-        let path = directory.join(STATEMENTS).join(&name);
-        writeln!(sums, "{}  {STATEMENTS}/{name}", sha256_of(&path)?)?;
+    let others =
+        [ATTESTATIONS, CHECKPOINT, CROISSANT, OPENINGS, PROVENANCE, README].map(String::from);
+    for name in
+        others.into_iter().chain(statements.iter().map(|name| format!("{STATEMENTS}/{name}")))
+    {
+        if let Some(hash) = hash_of(&place(&name)) {
+            writeln!(sums, "{hash}  {name}")?;
+        }
     }
     sums.flush()?;
+    fs::rename(partial_sums, out.join(SUMS))?;
     // The consumer may have added rules of their own, such as for Git LFS.
     if !is_plain && !has(GIT_ATTRIBUTES) {
         fs::write(directory.join(GIT_ATTRIBUTES), GIT_ATTRIBUTES_TEXT)?;
     }
     Ok(card)
-}
-
-/// Removes the documents, so that no loader finds a task.
-pub(crate) fn remove(directory: &Path) -> io::Result<()> {
-    [TASKS, FILE_LIST, README, CROISSANT, PROVENANCE, SUMS]
-        .iter()
-        .try_for_each(|name| remove_file(&directory.join(name)))
-}
-
-fn remove_file(path: &Path) -> io::Result<()> {
-    match fs::remove_file(path) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
-        _ => Ok(()),
-    }
 }
 
 /// The lines of `files.jsonl` for one member.
@@ -163,7 +165,7 @@ fn list_files(
 
 /// Removes and recreates a file, to avoid writing through a link.
 fn recreate(path: &Path) -> io::Result<File> {
-    remove_file(path)?;
+    remove_all(path)?;
     File::create_new(path)
 }
 
@@ -173,7 +175,7 @@ fn paths(directory: &Path, submission: Uuid, side: &Manifest) -> impl Iterator<I
 }
 
 /// Names in a directory, without litter.
-fn names(directory: &Path) -> io::Result<Vec<String>> {
+pub(super) fn names(directory: &Path) -> io::Result<Vec<String>> {
     let entries = fs::read_dir(directory)?.collect::<io::Result<Vec<_>>>()?;
     let names = entries.iter().map(fs::DirEntry::file_name).filter(|name| !is_litter(name));
     Ok(names.map(|name| name.to_string_lossy().into_owned()).collect())

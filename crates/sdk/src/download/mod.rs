@@ -1,46 +1,44 @@
 //! Downloading a release: the member list, then the files as a stream, then a verification of everything. An interrupted
-//! download resumes where it stopped.
+//! download resumes where it stopped, and a damaged one is repaired. Any number of downloads may share a directory.
 
 mod consistency;
 #[doc(hidden)]
 pub mod documents;
+pub(crate) mod evidence;
+pub(crate) mod publish;
 pub(crate) mod reinstated;
-mod resume;
+pub(crate) mod repair;
+pub(crate) mod resume;
 mod task_order;
+mod transfer;
 mod unpack;
 
 use std::{
     collections::BTreeSet,
-    fs::{self, File},
-    io::{self, BufWriter, Write as _},
+    fs, io,
     path::{Path, PathBuf},
+    sync::{Arc, atomic::Ordering},
 };
 
-use attestry_api::releases::{ReleaseInfo, links::DOWNLOADS};
-use attestry_client::{
-    Client,
-    failure::Failure,
-    releases::{broke_off, path},
-};
+use attestry_api::releases::links::DOWNLOADS;
+use attestry_client::{Client, failure::Failure};
 use attestry_export::card::Card;
 use attestry_platform::keys::file::create_private_directory;
 use attestry_proof::size::TreeSize;
-use attestry_verify::{Arguments as Verification, release};
-use bytes::{Buf as _, Bytes};
-use reqwest::Response;
+use attestry_verify::{Arguments as Verification, Report, release};
 use serde::Serialize;
-use tokio::runtime::Handle;
 use uuid::Uuid;
 
 use self::{
     consistency::write_consistency_proofs,
-    resume::{PartialMember, resume_point},
-    unpack::{PARTIAL_MEMBERS, Unpacker},
+    publish::Inputs,
+    transfer::{Access, Transfer},
 };
 use crate::{
-    Error, Meter, Progress, Stage,
+    Error, Progress,
+    directory::{Writer, identity::is_release, unusable},
     sync::follow::{empty_state, follow_log, has_recorded_recalls, save_state},
-    verify::{is_intact, verify},
+    verify::{is_intact, verify, verify_as_writer},
 };
 
 /// A release on disk, and the verifier's verdict on it.
@@ -60,13 +58,21 @@ pub struct Downloaded {
     pub files: u64,
     /// The total size of those files.
     pub bytes: u64,
-    /// Members that are missing here and have been cleared again. A new directory would get them.
+    /// Members that are missing here and have been cleared again. Only a service of an earlier version leaves any; a new
+    /// directory would get them.
     pub usable_again: BTreeSet<Uuid>,
+    /// The number of files that the service sent to this call, in whole or in part.
+    pub files_received: u64,
+    /// Members that were damaged or missing, and that this call asked for again.
+    pub repaired: BTreeSet<Uuid>,
+    /// Where this call has moved the edited, damaged and extra files that it found in the release.
+    pub saved: Vec<PathBuf>,
     /// The verifier's report.
     pub report: attestry_verify::Report,
 }
 
-/// Downloads a release into `directory`, or the part that is missing there, and verifies it.
+/// Downloads a release into `directory`, or whatever is missing or damaged there, and verifies it. It first waits for any
+/// other download or purge of that directory.
 ///
 /// # Errors
 /// A refusal, an interrupted transfer, or a directory that holds something else.
@@ -77,19 +83,16 @@ pub async fn download(
     directory: &Path,
     progress: &Progress,
 ) -> Result<Downloaded, Error> {
-    let (response, begun) = progress
+    let release = progress
         .cancellable(async {
             let release = client.release(program, version).await?;
             client.witnessed(TreeSize(client.about().await?.size)).await?;
-            fetch_member_list(client, &release, directory).await?;
-            let (query, begun) =
-                resume_point(directory).map_err(|error| unusable(directory, &error))?;
-            let content = format!("{}/content{query}", path(&release.program, &release.version));
-            Ok((client.get_signed_answer(&content).await?, begun))
+            Ok(release)
         })
         .await?;
-    let usable_again = receive(response, directory, begun, progress).await?;
-    finish(client, directory, client.pin()?.path(), usable_again, progress).await
+    let transfer =
+        Transfer { client, access: Access::Key(release), progress, files_received: Arc::default() };
+    download_and_repair(&transfer, directory, client.pin()?.path()).await
 }
 
 /// As [`download`], with a release link in place of a key, and with the trust policy `trust`.
@@ -106,121 +109,39 @@ pub async fn download_link(
         Failure::usage("this is not a release link; create one with `attestry release link`")
     })?;
     let client = Client::new(base)?;
-    let (response, begun) = progress
-        .cancellable(async {
-            prepare_directory(directory)?;
-            // It tells the format version.
-            client.about().await?;
-            let (query, begun) =
-                resume_point(directory).map_err(|error| unusable(directory, &error))?;
-            Ok((client.get_answer(&format!("{DOWNLOADS}{secret}{query}")).await?, begun))
-        })
-        .await?;
-    let usable_again = receive(response, directory, begun, progress).await?;
-    finish(&client, directory, trust, usable_again, progress).await
-}
-
-/// Creates the directory. An existing one must be empty or hold a download.
-pub(super) fn prepare_directory(directory: &Path) -> Result<(), Failure> {
-    let is_begun =
-        [release::MEMBERS, PARTIAL_MEMBERS].iter().any(|name| directory.join(name).exists());
-    let mut entries = fs::read_dir(directory).into_iter().flatten().flatten();
-    if !is_begun && entries.any(|entry| !release::is_litter(&entry.file_name())) {
-        return Err(unusable(directory, &"not empty and not a release; nothing was overwritten"));
-    }
-    create_private_directory(directory).map_err(|error| unusable(directory, &error))
-}
-
-/// Writes the member list, or checks that the existing one matches this release.
-async fn fetch_member_list(
-    client: &Client,
-    release: &ReleaseInfo,
-    directory: &Path,
-) -> Result<(), Failure> {
-    let listed = directory.join(release::MEMBERS);
-    let is_new = !listed.exists();
-    prepare_directory(directory)?;
-    // Write and rename, so the list is never partial.
-    let arriving = directory.join(PARTIAL_MEMBERS);
-    let file = File::create(&arriving).map_err(|error| unusable(&arriving, &error))?;
-    let mut file = BufWriter::new(file);
-    let written = client.release_members(release, |line| {
-        file.write_all(line).map_err(|error| unusable(&arriving, &error))
-    });
-    written.await?;
-    file.flush().map_err(|error| unusable(&arriving, &error))?;
-    if !is_new
-        && !has_same_content(&listed, &arriving).map_err(|error| unusable(&listed, &error))?
-    {
-        let _removed = fs::remove_file(&arriving);
-        return Err(unusable(directory, &"contains a different release; choose another directory"));
-    }
-    fs::rename(&arriving, &listed).map_err(|error| unusable(&listed, &error))
-}
-
-pub(super) fn has_same_content(one: &Path, other: &Path) -> io::Result<bool> {
-    if fs::metadata(one)?.len() != fs::metadata(other)?.len() {
-        return Ok(false);
-    }
-    let (mut one, mut other) =
-        (io::BufReader::new(File::open(one)?), io::BufReader::new(File::open(other)?));
-    loop {
-        use io::BufRead as _;
-        let (left, right) = (one.fill_buf()?, other.fill_buf()?);
-        let length = left.len().min(right.len());
-        if length == 0 {
-            return Ok(left.len() == right.len());
-        }
-        if left[..length] != right[..length] {
-            return Ok(false);
-        }
-        one.consume(length);
-        other.consume(length);
-    }
-}
-
-pub(super) fn unusable(path: &Path, reason: &dyn std::fmt::Display) -> Failure {
-    Failure::usage(format!("{}: {reason}", path.display()))
-}
-
-/// Unpacks the archive as it arrives. It waits for the unpacking thread even when cancelled, so that nothing is written
-/// after it returns.
-async fn receive(
-    response: Response,
-    directory: &Path,
-    begun: Option<PartialMember>,
-    progress: &Progress,
-) -> Result<BTreeSet<Uuid>, Error> {
-    let meter = progress.start(Stage::Downloading, None);
-    let body = BlockingBody {
-        response,
-        chunk: Bytes::new(),
-        runtime: Handle::current(),
-        progress: progress.clone(),
-        meter,
+    // It tells the format version.
+    progress.cancellable(async { Ok(client.about().await?) }).await?;
+    let transfer = Transfer {
+        client: &client,
+        access: Access::Link(secret),
+        progress,
+        files_received: Arc::default(),
     };
-    let into = directory.to_owned();
-    let unpacked =
-        tokio::task::spawn_blocking(move || Unpacker::new(&into, begun)?.unpack(body)).await;
-    progress.check()?;
-    Ok(unpacked.map_err(|error| broke_off(&error))?.map_err(|error| broke_off(&error))?)
+    download_and_repair(&transfer, directory, trust).await
 }
 
-/// Adds consistency proofs and the generated documents, and verifies the directory.
-async fn finish(
-    client: &Client,
+async fn download_and_repair(
+    transfer: &Transfer<'_>,
     directory: &Path,
     trust: &Path,
-    usable_again: BTreeSet<Uuid>,
-    progress: &Progress,
 ) -> Result<Downloaded, Error> {
-    progress.cancellable(async { Ok(write_consistency_proofs(client, directory).await?) }).await?;
-    let Card { submissions, files, bytes, .. } =
-        documents::write_for(client.format_version(), directory)
-            .map_err(|error| unusable(directory, &error))?;
-    let directory = directory.to_owned();
-    let mut verification = Verification::of(vec![directory.clone()], trust.to_owned());
+    let Transfer { client, progress, .. } = *transfer;
+    let mut verification = Verification::of(vec![directory.to_owned()], trust.to_owned());
+    let writer = begin(directory, progress).await?;
+    let fresh = writer.follows_completion().then(|| Inputs::of(directory));
+    let mut usable_again = transfer.update(&writer).await?;
+    let mut card = finish(transfer, &writer, fresh).await?;
+    let (mut saved, mut repaired) = (writer.report_saved(), BTreeSet::new());
+    // Verifying takes longest, and needs no lock.
+    drop(writer);
     let mut report = verify(&verification, false, progress)?;
+    if repair::is_needed(&report) || !usable_again.is_empty() {
+        let writer = begin(directory, progress).await?;
+        (repaired, usable_again) = repair(transfer, &writer, &verification, &report).await?;
+        card = finish(transfer, &writer, None).await?;
+        saved.extend(writer.report_saved());
+        report = verify_as_writer(&verification, progress)?;
+    }
     if !report.verified && is_intact(&report) && has_recorded_recalls(client) {
         // The statuses that came with the release cannot tell a recall from a suspension.
         let folder = tempfile::tempdir().map_err(Failure::usage)?;
@@ -231,42 +152,80 @@ async fn finish(
         report = verify(&verification, false, progress)?;
     }
     Ok(Downloaded {
-        directory,
+        directory: directory.to_owned(),
         verified: report.verified,
         intact: is_intact(&report),
-        submissions,
-        files,
-        bytes,
+        submissions: card.submissions,
+        files: card.files,
+        bytes: card.bytes,
         usable_again,
+        files_received: transfer.files_received.load(Ordering::Relaxed),
+        repaired,
+        saved,
         report,
     })
 }
 
-/// A blocking reader over a response body.
-struct BlockingBody {
-    response: Response,
-    chunk: Bytes,
-    runtime: Handle,
-    progress: Progress,
-    meter: Meter,
+/// Creates and locks the directory. An existing one must be empty or hold a download.
+async fn begin(directory: &Path, progress: &Progress) -> Result<Arc<Writer>, Error> {
+    create_private_directory(directory).map_err(|error| unusable(directory, &error))?;
+    let writer = Writer::acquire(directory, "export", progress).await?;
+    let mut entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    if !is_release(directory) && entries.any(|entry| !release::is_litter(&entry.file_name())) {
+        return Err(writer
+            .unusable(&"not empty and not a release; nothing was overwritten")
+            .into());
+    }
+    writer.begin().map_err(|error| writer.unusable(&error))?;
+    Ok(Arc::new(writer))
 }
 
-impl io::Read for BlockingBody {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        while self.chunk.is_empty() {
-            let chunk = async { Ok(self.response.chunk().await.map_err(Failure::service)?) };
-            match self
-                .runtime
-                .block_on(self.progress.cancellable(chunk))
-                .map_err(io::Error::other)?
-            {
-                None => return Ok(0),
-                Some(chunk) => self.chunk = chunk,
-            }
-        }
-        let length = self.chunk.len().min(buffer.len());
-        self.chunk.copy_to_slice(&mut buffer[..length]);
-        self.meter.add(length as u64).map_err(io::Error::other)?;
-        Ok(length)
+/// Downloads the damaged and missing members again. Returns them, and the reinstated members that are still absent.
+async fn repair(
+    transfer: &Transfer<'_>,
+    writer: &Arc<Writer>,
+    verification: &Verification,
+    before: &Report,
+) -> Result<(BTreeSet<Uuid>, BTreeSet<Uuid>), Error> {
+    let (unusable, trust) = (|error: io::Error| writer.unusable(&error), &verification.trust);
+    // Another writer may have come in between.
+    let mut absent = transfer.update(writer).await?;
+    if before.has_damaged_evidence() {
+        write_proofs(transfer, writer).await?;
+        let report = verify_as_writer(verification, transfer.progress)?;
+        repair::save_bad_evidence(writer, &report).map_err(unusable)?;
     }
+    write_proofs(transfer, writer).await?;
+    let mut wanted = repair::save_damaged_files(writer, trust, None).map_err(unusable)?;
+    wanted.extend(&absent);
+    if !wanted.is_empty() {
+        absent = transfer.fetch_again(writer, &wanted).await?;
+        write_proofs(transfer, writer).await?;
+        // Only now is it known which files are extra in a member whose list was lost.
+        repair::save_damaged_files(writer, trust, Some(&wanted)).map_err(unusable)?;
+    }
+    Ok((wanted, absent))
+}
+
+async fn write_proofs(transfer: &Transfer<'_>, writer: &Writer) -> Result<(), Error> {
+    evidence::save_malformed(writer).map_err(|error| writer.unusable(&error))?;
+    transfer
+        .progress
+        .cancellable(async { Ok(write_consistency_proofs(transfer.client, writer).await?) })
+        .await
+}
+
+/// Adds consistency proofs and the generated documents, and lets readers continue. `fresh` are the inputs of documents
+/// that another export may just have written.
+async fn finish(
+    transfer: &Transfer<'_>,
+    writer: &Writer,
+    fresh: Option<Inputs>,
+) -> Result<Card, Error> {
+    write_proofs(transfer, writer).await?;
+    let kept = fresh.and_then(|inputs| publish::keep_if_current(writer, &inputs).transpose());
+    let card = kept.unwrap_or_else(|| publish::write_for(transfer.client.format_version(), writer));
+    Ok(card
+        .and_then(|card| writer.finish().map(|()| card))
+        .map_err(|error| writer.unusable(&error))?)
 }

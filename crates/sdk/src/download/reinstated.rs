@@ -11,7 +11,7 @@ use std::{
 };
 
 use attestry_proof::{
-    cose::{SignedStatement, statement::MAX_STATEMENT_BYTES},
+    cose::statement::MAX_STATEMENT_BYTES,
     payload::{Payload, status::SubmissionStatus, withdrawal::Purpose},
     size::LeafIndex,
 };
@@ -24,6 +24,22 @@ const STATUS_SUFFIX: &str = "-status.cose";
 /// File name of the status statement at a log index.
 pub fn status_file_name(index: LeafIndex) -> String {
     format!("{:08}{STATUS_SUFFIX}", index.0)
+}
+
+/// The members that a status in the directory shows as withdrawn or erased, which is final.
+pub(super) fn finally_recalled(directory: &Path) -> io::Result<BTreeSet<Uuid>> {
+    let mut recalled = BTreeSet::new();
+    for entry in fs::read_dir(directory.join(STATEMENTS))? {
+        let path = entry?.path();
+        if path.to_string_lossy().ends_with(STATUS_SUFFIX)
+            && let Some(Payload::Status(said)) =
+                read_whole(&path, MAX_STATEMENT_BYTES).ok().and_then(|it| payload(&it))
+            && matches!(said.body().status, SubmissionStatus::Withdrawn | SubmissionStatus::Erased)
+        {
+            recalled.insert(said.body().subject.0);
+        }
+    }
+    Ok(recalled)
 }
 
 /// Removes the ended statuses of members on disk, given the statements that a download `brought`. Returns the
@@ -42,7 +58,7 @@ pub(super) fn remove_ended_statuses(
         if brought.contains(&name) || index.is_none_or(|index| index >= size.0) {
             continue;
         }
-        let word = read_whole(&entry.path(), MAX_STATEMENT_BYTES)?;
+        let word = read_whole(&entry.path(), MAX_STATEMENT_BYTES).unwrap_or_default();
         let Some(submission) = temporary_status_subject(&word, purpose) else { continue };
         if directory.join(SUBMISSIONS).join(submission.to_string()).exists() {
             fs::remove_file(entry.path())?;
@@ -65,7 +81,7 @@ fn purpose_of(directory: &Path, brought: &HashSet<String>) -> io::Result<Option<
 }
 
 fn payload(statement: &[u8]) -> Option<Payload> {
-    Payload::read(&SignedStatement::parse(statement).ok()?.1.payload?, false).ok()
+    crate::directory::identity::parse_public(statement).map(|(_, payload)| payload)
 }
 
 /// The subject of a status, unless that is final or clears it for `purpose`. As in a fresh download, the service is trusted that other statuses

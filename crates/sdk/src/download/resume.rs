@@ -9,13 +9,14 @@ use std::{
 
 use attestry_proof::{manifest::FileRecord, release::MemberOpenings};
 use attestry_verify::digest::ContentHasher;
-use attestry_verify::release::{OpeningsLines, place_in};
+use attestry_verify::release::{OpeningsLines, SUBMISSIONS, place_in};
 use uuid::Uuid;
 
-use super::unpack::{CHUNK_BYTES, last_complete};
+use super::{repair::is_behind_link, unpack::CHUNK_BYTES};
+use crate::directory::{lists::Lists, remove_all, remove_empty_folders};
 
 /// Openings of the member being downloaded, until it is complete.
-pub(super) const PARTIAL_OPENINGS: &str = "openings.jsonl.part";
+pub(crate) const PARTIAL_OPENINGS: &str = "openings.jsonl.part";
 
 /// A partly downloaded member.
 pub(super) struct PartialMember {
@@ -29,45 +30,65 @@ pub(super) struct PartialMember {
 }
 
 /// The beginning of a file.
+#[derive(Default)]
 pub(super) struct PartialFile {
     pub(super) bytes: u64,
     pub(super) hasher: ContentHasher,
 }
 
-/// Returns the query string that resumes a download, and the partial member. Truncates the openings and attestations
-/// after the last complete member.
-pub(super) fn resume_point(directory: &Path) -> io::Result<(String, Option<PartialMember>)> {
-    let after = last_complete(directory)?;
-    let begun = partial_member(directory, after)?;
-    let after = after.map(|after| format!("after={after}"));
-    let within = begun.as_ref().map(|PartialMember { submission, whole, part, .. }| {
-        let bytes = part.as_ref().map_or(0, |part| part.bytes);
-        format!("within={submission}&files={whole}&bytes={bytes}")
-    });
-    let asked: Vec<String> = after.into_iter().chain(within).collect();
-    let query = if asked.is_empty() { String::new() } else { format!("?{}", asked.join("&")) };
-    Ok((query, begun))
+/// The partly downloaded member, if it can be resumed. Otherwise its files are discarded.
+pub(super) fn partial_member(directory: &Path, lists: &Lists) -> io::Result<Option<PartialMember>> {
+    let begun = match partial_openings(directory)? {
+        Some((openings, line)) if !lists.has(openings.submission) => {
+            let begun = resumable(directory, &openings, &line)?;
+            match begun.filter(|it| Some(it.submission) > lists.last()) {
+                None => discard(directory, &line).map(|()| None)?,
+                begun => begun,
+            }
+        }
+        _ => None,
+    };
+    if begun.is_none() {
+        remove_all(&directory.join(PARTIAL_OPENINGS))?;
+    }
+    Ok(begun)
 }
 
-fn partial_member(directory: &Path, after: Option<Uuid>) -> io::Result<Option<PartialMember>> {
-    let arriving = directory.join(PARTIAL_OPENINGS);
-    if !arriving.exists() {
+/// The files of the partly downloaded member, and their line.
+pub(crate) fn partial_openings(directory: &Path) -> io::Result<Option<(MemberOpenings, Vec<u8>)>> {
+    let (arriving, mut line) = (directory.join(PARTIAL_OPENINGS), Vec::new());
+    if !arriving.is_file() {
         return Ok(None);
     }
-    let mut line = Vec::new();
     match OpeningsLines::open(&arriving)?.read(&mut line) {
         Err(error) if error.kind() == io::ErrorKind::InvalidData => return Ok(None),
         read => read?,
     };
     // A crash may have truncated the line.
-    let Ok(openings) = MemberOpenings::parse_line(&line) else { return Ok(None) };
-    let submission = openings.submission;
-    if Some(submission) <= after {
-        return Ok(None);
+    Ok(MemberOpenings::parse_line(&line).ok().map(|openings| (openings, line)))
+}
+
+/// Deletes the downloaded files of the partial member with this line, and no others.
+pub(super) fn discard(directory: &Path, line: &[u8]) -> io::Result<()> {
+    let openings = MemberOpenings::parse_line(line).map_err(io::Error::other)?;
+    for (path, _) in files(directory, &openings) {
+        if path.is_file() && !is_linked(directory, &path) {
+            fs::remove_file(path)?;
+        }
     }
-    let files = files(directory, &openings);
+    remove_empty_folders(&directory.join(SUBMISSIONS).join(openings.submission.to_string()));
+    remove_all(&directory.join(PARTIAL_OPENINGS))
+}
+
+fn resumable(
+    directory: &Path,
+    openings: &MemberOpenings,
+    line: &[u8],
+) -> io::Result<Option<PartialMember>> {
+    let (submission, line, files) =
+        (openings.submission, line.to_vec(), files(directory, openings));
     // Resuming would append or delete through the link, so download the member again.
-    if files.iter().any(|(path, _)| is_behind_link(directory, path)) {
+    if files.iter().any(|(path, _)| is_linked(directory, path)) {
         return Ok(None);
     }
     let (mut whole, mut part) = (0, None);
@@ -97,8 +118,9 @@ pub(super) fn files(directory: &Path, openings: &MemberOpenings) -> Vec<(PathBuf
 }
 
 /// Whether `path` or an ancestor below `directory` is a symbolic link.
-fn is_behind_link(directory: &Path, path: &Path) -> bool {
-    path.ancestors().take_while(|place| *place != directory).any(Path::is_symlink)
+fn is_linked(directory: &Path, path: &Path) -> bool {
+    path.is_symlink()
+        || path.strip_prefix(directory).is_ok_and(|name| is_behind_link(directory, name))
 }
 
 /// Hashes a file on disk; `None` if it is missing or not a regular file.
@@ -107,7 +129,7 @@ fn read_part(path: &Path) -> io::Result<Option<PartialFile>> {
         return Ok(None);
     }
     let (mut file, mut chunk) = (File::open(path)?, vec![0; CHUNK_BYTES]);
-    let mut part = PartialFile { bytes: 0, hasher: ContentHasher::default() };
+    let mut part = PartialFile::default();
     loop {
         let read = file.read(&mut chunk)?;
         if read == 0 {
@@ -126,6 +148,7 @@ mod tests {
     };
 
     use super::*;
+    use crate::download::{transfer::query, unpack::Wanted};
 
     const ID: Uuid = Uuid::from_u128(5);
 
@@ -149,15 +172,15 @@ mod tests {
             request: manifest(Role::Request, &[("a", "asked"), ("b", "")]),
             deliverable: manifest(Role::Deliverable, &[("c", "delivered")]),
         };
-        let query = || resume_point(directory).unwrap().0;
-        assert_eq!(query(), "");
-        fs::write(directory.join(PARTIAL_OPENINGS), openings.to_line()).unwrap();
+        let query = || {
+            fs::write(directory.join(PARTIAL_OPENINGS), openings.to_line()).unwrap();
+            let lists = Lists::read(directory, None).unwrap();
+            let begun = partial_member(directory, &lists).unwrap();
+            query(&Wanted { after: lists.last(), begun, ..Wanted::default() })
+        };
         assert_eq!(query(), "");
         let places: Vec<PathBuf> =
             files(directory, &openings).into_iter().map(|(path, _)| path).collect();
-        for path in &places {
-            fs::create_dir_all(path.parent().unwrap()).unwrap();
-        }
         let at = |files: u32, bytes: u32| format!("?within={ID}&files={files}&bytes={bytes}");
         for (place, content, expected) in [
             (0, "ask", at(0, 3)),
@@ -169,6 +192,7 @@ mod tests {
             (2, "delivered and more", at(2, 0)),
             (2, "delivered", at(3, 0)),
         ] {
+            fs::create_dir_all(places[place].parent().unwrap()).unwrap();
             fs::write(&places[place], content).unwrap();
             assert_eq!(query(), expected, "{content}");
         }
@@ -177,6 +201,7 @@ mod tests {
         fs::rename(side, &elsewhere).unwrap();
         std::os::unix::fs::symlink(&elsewhere, side).unwrap();
         assert_eq!(query(), "");
+        assert!(elsewhere.join("a").exists());
         // A member is complete once its openings are listed.
         fs::write(directory.join("openings.jsonl"), openings.to_line()).unwrap();
         assert_eq!(query(), format!("?after={ID}"));

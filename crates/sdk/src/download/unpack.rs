@@ -6,94 +6,91 @@ use std::{
     fs::{self, File, OpenOptions},
     io::{self, Read, Write as _},
     path::{Path, PathBuf},
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
 };
 
 use attestry_platform::keys::file::{create_private_directory, sync_directory};
 use attestry_proof::{
-    cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
-    hash::Hash,
-    log::checkpoint::SignedCheckpoint,
+    cose::statement::MAX_STATEMENT_BYTES,
     manifest::FileRecord,
     release::{LINE_BYTES, MAX_MEMBERS, MAX_OPENINGS_LINE_BYTES, MemberOpenings},
 };
 use attestry_verify::{
     digest::ContentHasher,
-    release::{
-        ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS,
-        Statements, is_litter, read_whole,
-    },
+    release::{ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS},
 };
 use uuid::Uuid;
 
 use super::{
-    has_same_content,
-    resume::{PARTIAL_OPENINGS, PartialFile, PartialMember, files},
+    evidence, reinstated,
+    resume::{PARTIAL_OPENINGS, PartialFile, PartialMember, discard, files},
+};
+use crate::{
+    directory::{
+        WORK, Writer, exists,
+        identity::{OTHER_RELEASE, RELEASE_SUFFIX, Stated, install_members, release_statements},
+        remove_all,
+        saved::is_folder,
+    },
+    scan::files::sha256_of,
 };
 
-/// The member list, until it is complete.
-pub(super) const PARTIAL_MEMBERS: &str = "members.jsonl.part";
 /// Size limit of the member list.
 const LIST_BYTES_MAX: u64 = (MAX_MEMBERS * LINE_BYTES) as u64;
-/// File name suffix of the release statement.
-const RELEASE_SUFFIX: &str = "-release.cose";
-
 /// Size limit of one submission's attestations.
 const ATTESTATIONS_MAX: usize = 8 * MAX_STATEMENT_BYTES;
+/// Most statements that come before the release's own: the genesis and the successions.
+const INTRODUCTIONS_MAX: usize = 1000;
 /// Bytes copied at once.
 pub(super) const CHUNK_BYTES: usize = 256 << 10;
 
-/// Returns the last complete member, and truncates both lists after it.
-pub(super) fn last_complete(directory: &Path) -> io::Result<Option<Uuid>> {
-    let (openings, attestations) = (directory.join(OPENINGS), directory.join(ATTESTATIONS));
-    let last = if openings.exists() { truncate_openings(&openings)? } else { None };
-    if attestations.exists() {
-        truncate_attestations(&attestations, last)?;
-    }
-    Ok(last)
+/// What a request asks the service for.
+#[derive(Default)]
+pub(super) struct Wanted {
+    /// All members after this one.
+    pub(super) after: Option<Uuid>,
+    /// The part of the next member that is on disk.
+    pub(super) begun: Option<PartialMember>,
+    /// These members before `after`. Their records go to lists in the writer's temporary folder.
+    pub(super) again: Vec<Uuid>,
+    /// Only the list of members, the statements and the checkpoint.
+    pub(super) is_head_only: bool,
 }
 
-fn truncate_openings(path: &Path) -> io::Result<Option<Uuid>> {
-    let (mut whole, mut last) = (0, None);
-    let (mut lines, mut line) = (OpeningsLines::open(path)?, Vec::new());
-    while lines.read(&mut line)? && line.ends_with(b"\n") {
-        whole += line.len() as u64;
-        last = line.get(15..51).and_then(|id| Uuid::try_parse_ascii(id).ok());
-    }
-    OpenOptions::new().write(true).open(path)?.set_len(whole)?;
-    Ok(last)
+/// The member whose files are arriving.
+struct Arriving {
+    submission: Uuid,
+    line: Vec<u8>,
+    mode: Mode,
 }
 
-/// Truncates the attestations after those of `last`. The rest belong to an incomplete member, or were cut short by a
-/// full disk.
-fn truncate_attestations(path: &Path, last: Option<Uuid>) -> io::Result<()> {
-    let mut whole = 0;
-    for statement in Statements::open(path)? {
-        let statement = match statement {
-            Err(error) if error.kind() != io::ErrorKind::InvalidData => return Err(error),
-            Err(_) => break,
-            Ok(statement) => statement,
-        };
-        let subject = SignedStatement::parse(&statement).map(|(it, _)| it.header().subject);
-        match subject {
-            Ok(Subject::Submission(id)) if Some(id) <= last => whole += statement.len() as u64,
-            _ => break,
-        }
-    }
-    OpenOptions::new().write(true).open(path)?.set_len(whole)
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mode {
+    /// Its folder is new, or is the one that an interrupted download began.
+    Create,
+    /// Its folder may have intact files, edited ones and the user's own.
+    Repair,
+    /// A status in the directory recalls it, whatever the service sends.
+    Skip,
 }
 
 /// Unpacks a release into a directory.
 pub(super) struct Unpacker {
+    writer: Arc<Writer>,
     directory: PathBuf,
-    openings: File,
-    attestations: File,
+    wanted: Wanted,
+    files_received: Arc<AtomicU64>,
+    /// The statements that wait until the release's own shows that this is the right directory.
+    introductions: Option<Vec<(String, Vec<u8>)>>,
+    has_member_list: bool,
+    recalled: BTreeSet<Uuid>,
     /// The next member's attestations.
     pending_attestations: Vec<u8>,
-    /// The member whose files are arriving.
-    member: Option<(Uuid, Vec<u8>)>,
+    member: Option<Arriving>,
     due: VecDeque<(PathBuf, FileRecord)>,
-    /// The partial member to resume.
-    begun: Option<PartialMember>,
     /// The partial file to append to.
     part: Option<PartialFile>,
     /// The member's folders, to sync.
@@ -101,21 +98,21 @@ pub(super) struct Unpacker {
 }
 
 impl Unpacker {
-    pub(super) fn new(directory: &Path, begun: Option<PartialMember>) -> io::Result<Self> {
-        let append = |name| OpenOptions::new().create(true).append(true).open(directory.join(name));
-        create_private_directory(&directory.join(STATEMENTS))?;
-        create_private_directory(&directory.join(SUBMISSIONS))?;
-        Ok(Self {
-            directory: directory.to_owned(),
-            openings: append(OPENINGS)?,
-            attestations: append(ATTESTATIONS)?,
+    pub(super) fn new(writer: Arc<Writer>, wanted: Wanted, files_received: Arc<AtomicU64>) -> Self {
+        Self {
+            directory: writer.directory().to_owned(),
+            writer,
+            wanted,
+            files_received,
+            introductions: Some(Vec::new()),
+            has_member_list: false,
+            recalled: BTreeSet::new(),
             pending_attestations: Vec::new(),
             member: None,
             due: VecDeque::new(),
-            begun,
             part: None,
             folders: BTreeSet::new(),
-        })
+        }
     }
 
     /// Unpacks the archive. Returns the reinstated members that are not on disk.
@@ -127,17 +124,28 @@ impl Unpacker {
             let name = entry.path_bytes().into_owned();
             let name = String::from_utf8(name).map_err(io::Error::other)?;
             match name.split_once('/') {
-                None if name == MEMBERS => self.write_member_list(&mut entry)?,
-                None if name == CHECKPOINT => {
-                    let note = read(&mut entry, MAX_STATEMENT_BYTES)?;
-                    self.write_checkpoint(&note)?;
-                    has_checkpoint = true;
+                None if name == MEMBERS => {
+                    let mut file = File::create(self.writer.temporary(MEMBERS))?;
+                    io::copy(&mut entry.by_ref().take(LIST_BYTES_MAX), &mut file)?;
+                    self.has_member_list = true;
                 }
                 Some((STATEMENTS, name)) if is_statement(name) => {
-                    let statement = read(&mut entry, MAX_STATEMENT_BYTES)?;
-                    self.require_same_release(name)?;
-                    fs::write(self.directory.join(STATEMENTS).join(name), statement)?;
+                    self.write_statement(name, read(&mut entry, MAX_STATEMENT_BYTES)?)?;
                     brought.insert(name.to_owned());
+                }
+                _ if self.introductions.is_some() => {
+                    return Err(unexpected("no release statement"));
+                }
+                None if name == CHECKPOINT => {
+                    evidence::write_checkpoint(
+                        &self.writer,
+                        &read(&mut entry, MAX_STATEMENT_BYTES)?,
+                    )?;
+                    if self.wanted.is_head_only {
+                        return Ok(BTreeSet::new());
+                    }
+                    self.recalled = reinstated::finally_recalled(&self.directory)?;
+                    has_checkpoint = true;
                 }
                 Some(("attestations", _)) => {
                     self.pending_attestations = read(&mut entry, ATTESTATIONS_MAX)?
@@ -160,82 +168,90 @@ impl Unpacker {
             return Err(unexpected(&format!("an archive that ends before {}", path.display())));
         }
         // The partial member is no longer cleared, and none followed it.
-        if let Some(begun) = self.begun.take() {
-            remove_folder(&self.folder(begun.submission))?;
+        if let Some(begun) = self.wanted.begun.take() {
+            discard(&self.directory, &begun.line)?;
         }
-        remove_file(&self.directory.join(PARTIAL_OPENINGS))?;
-        super::reinstated::remove_ended_statuses(&self.directory, &brought)
+        let mut absent = reinstated::remove_ended_statuses(&self.directory, &brought)?;
+        absent.retain(|id| !self.recalled.contains(id));
+        Ok(absent)
     }
 
-    fn folder(&self, submission: Uuid) -> PathBuf {
-        self.directory.join(SUBMISSIONS).join(submission.to_string())
-    }
-
-    /// Writes the member list, which must match any existing one.
-    fn write_member_list(&self, lines: &mut impl Read) -> io::Result<()> {
-        let (arriving, listed) =
-            (self.directory.join(PARTIAL_MEMBERS), self.directory.join(MEMBERS));
-        io::copy(&mut lines.take(LIST_BYTES_MAX), &mut File::create(&arriving)?)?;
-        if listed.exists() && !has_same_content(&listed, &arriving)? {
-            fs::remove_file(&arriving)?;
-            return Err(unexpected("a different release than the one in this directory"));
+    fn write_statement(&mut self, name: &str, bytes: Vec<u8>) -> io::Result<()> {
+        let Some(introductions) = &mut self.introductions else {
+            return evidence::write_statement(&self.writer, name, &bytes);
+        };
+        let stated = name.ends_with(RELEASE_SUFFIX).then(|| Stated::parse(&bytes)).flatten();
+        introductions.push((name.to_owned(), bytes));
+        let Some(Stated { release, .. }) = stated else {
+            return if introductions.len() < INTRODUCTIONS_MAX {
+                Ok(())
+            } else {
+                Err(unexpected("no release statement"))
+            };
+        };
+        // Members of two releases are never mixed.
+        let found = release_statements(&self.directory);
+        let is_same = found.iter().any(|it| it.release.release == release.release);
+        if !is_same && !found.is_empty() {
+            return Err(io::Error::new(io::ErrorKind::AlreadyExists, OTHER_RELEASE));
         }
-        fs::rename(&arriving, &listed)
-    }
-
-    /// Members of two releases are never mixed.
-    fn require_same_release(&self, name: &str) -> io::Result<()> {
-        if !name.ends_with(RELEASE_SUFFIX) {
-            return Ok(());
+        if self.has_member_list {
+            install_members(&self.writer, is_same)?;
         }
-        for entry in fs::read_dir(self.directory.join(STATEMENTS))? {
-            let other = entry?.file_name();
-            if other.to_string_lossy().ends_with(RELEASE_SUFFIX)
-                && other != name
-                && !is_litter(&other)
-            {
-                return Err(unexpected("a different release than the one in this directory"));
+        for folder in [STATEMENTS, SUBMISSIONS] {
+            if !self.directory.join(folder).is_dir() {
+                self.writer.save(folder)?;
+                create_private_directory(&self.directory.join(folder))?;
             }
         }
-        Ok(())
-    }
-
-    /// Writes the checkpoint. The previous one is kept, because earlier downloads' proofs need it.
-    fn write_checkpoint(&self, note: &[u8]) -> io::Result<()> {
-        let path = self.directory.join(CHECKPOINT);
-        if let Ok(before) = read_whole(&path, MAX_STATEMENT_BYTES)
-            && before != note
-            && SignedCheckpoint::parse(&before).is_ok()
-        {
-            let name = format!("{}.checkpoint", Hash::of(&before));
-            fs::rename(&path, self.directory.join(STATEMENTS).join(name))?;
+        for list in [OPENINGS, ATTESTATIONS].map(|name| self.directory.join(name)) {
+            if !exists(&list) {
+                File::create_new(list)?;
+            }
         }
-        fs::write(path, note)
+        let introductions = self.introductions.take().unwrap_or_default();
+        introductions
+            .iter()
+            .try_for_each(|(name, bytes)| evidence::write_statement(&self.writer, name, bytes))
     }
 
     fn begin_member(&mut self, line: Vec<u8>) -> io::Result<()> {
         let openings = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
-        let id = openings.submission;
-        self.due.extend(files(&self.directory, &openings));
+        let submission = openings.submission;
         let submissions = self.directory.join(SUBMISSIONS);
-        for (path, _) in &self.due {
+        self.due.extend(files(&self.directory, &openings));
+        // Members arrive in ID order.
+        let mode = match self.wanted.begun.take_if(|begun| begun.submission <= submission) {
+            Some(begun) if begun.line == line => {
+                self.resume_member(begun)?;
+                Mode::Create
+            }
+            begun => {
+                // A partial member that was passed over is no longer cleared.
+                begun.map_or(Ok(()), |begun| discard(&self.directory, &begun.line))?;
+                if self.recalled.contains(&submission) {
+                    Mode::Skip
+                } else if self.is_again(submission)
+                    || exists(&submissions.join(submission.to_string()))
+                {
+                    Mode::Repair
+                } else {
+                    fs::write(self.directory.join(PARTIAL_OPENINGS), &line)?;
+                    Mode::Create
+                }
+            }
+        };
+        for (path, _) in files(&self.directory, &openings).iter().filter(|_| mode != Mode::Skip) {
             let folders = path.ancestors().skip(1);
             let folders = folders.take_while(|folder| folder.starts_with(&submissions));
             self.folders.extend(folders.map(Path::to_owned));
         }
-        // Members arrive in ID order.
-        match self.begun.take_if(|begun| begun.submission <= id) {
-            Some(begun) if begun.line == line => self.resume_member(begun)?,
-            begun => {
-                // Remove partial files of this member, or of one that is no longer cleared.
-                for left in begun.map(|begun| begun.submission).into_iter().chain([id]) {
-                    remove_folder(&self.folder(left))?;
-                }
-                fs::write(self.directory.join(PARTIAL_OPENINGS), &line)?;
-            }
-        }
-        self.member = Some((id, line));
+        self.member = Some(Arriving { submission, line, mode });
         Ok(())
+    }
+
+    fn is_again(&self, submission: Uuid) -> bool {
+        Some(submission) <= self.wanted.after
     }
 
     /// Keeps the downloaded part of a member; the service sends the rest.
@@ -245,74 +261,113 @@ impl Unpacker {
     ) -> io::Result<()> {
         self.due.drain(..whole);
         for (path, _) in self.due.iter().skip(usize::from(part.is_some())) {
-            remove_file(path)?;
+            remove_all(path)?;
         }
         self.part = part;
         Ok(())
     }
 
-    /// A listed member is never sent again. For crash safety, everything else is synced before its openings line is
+    /// A listed member counts as complete. For crash safety, everything else is synced before its openings line is
     /// written.
     fn end_member(&mut self) -> io::Result<()> {
-        let Some((_, line)) = self.member.take() else { return Ok(()) };
+        let Some(Arriving { submission, line, mode }) = self.member.take() else { return Ok(()) };
+        let attestations = std::mem::take(&mut self.pending_attestations);
+        if mode == Mode::Skip {
+            return Ok(());
+        }
         for folder in std::mem::take(&mut self.folders) {
             sync_directory(&folder)?;
         }
-        self.attestations.write_all(&std::mem::take(&mut self.pending_attestations))?;
-        self.attestations.sync_all()?;
-        self.openings.write_all(&line)?;
-        remove_file(&self.directory.join(PARTIAL_OPENINGS))
+        self.writer.require_lock()?;
+        let folder = if self.is_again(submission) {
+            self.directory.join(WORK)
+        } else {
+            self.directory.clone()
+        };
+        let append = |name, bytes: &[u8]| {
+            let mut file = OpenOptions::new().create(true).append(true).open(folder.join(name))?;
+            file.write_all(bytes).map(|()| file)
+        };
+        append(ATTESTATIONS, &attestations)?.sync_all()?;
+        append(OPENINGS, &line)?;
+        if mode == Mode::Create {
+            remove_all(&self.directory.join(PARTIAL_OPENINGS))
+        } else {
+            Ok(())
+        }
     }
 
     fn write_file(&mut self, content: &mut impl Read) -> io::Result<()> {
-        let Some((path, record)) = self.due.pop_front() else {
+        let (Some((path, record)), Some(member)) = (self.due.pop_front(), &self.member) else {
             return Err(unexpected("a file that is not in any list"));
         };
-        if let Some(folder) = path.parent() {
-            fs::create_dir_all(folder)?;
-        }
-        let (mut file, mut hasher, there) = match self.part.take() {
-            Some(PartialFile { bytes, hasher }) => {
-                (OpenOptions::new().append(true).open(&path)?, hasher, bytes)
+        self.files_received.fetch_add(1, Ordering::Relaxed);
+        match member.mode {
+            Mode::Skip => Ok(()),
+            Mode::Repair => self.repair_file(&path, &record, content),
+            Mode::Create => {
+                path.parent().map_or(Ok(()), fs::create_dir_all)?;
+                let (file, part) = match self.part.take() {
+                    Some(part) => (OpenOptions::new().append(true).open(&path)?, part),
+                    None => (File::create_new(&path)?, PartialFile::default()),
+                };
+                copy_checked(content, file, part, &record)
             }
-            None => (File::create_new(&path)?, ContentHasher::default(), 0),
-        };
-        let size = usize::try_from(record.size).unwrap_or(CHUNK_BYTES);
-        let mut chunk = vec![0; CHUNK_BYTES.min(size.max(1))];
-        let mut left = record.size.saturating_sub(there);
-        loop {
-            let read = content.read(&mut chunk)?;
-            if read == 0 {
-                break;
-            }
-            left = left
-                .checked_sub(read as u64)
-                .ok_or_else(|| unexpected("a file that is longer than listed"))?;
-            hasher.update(&chunk[..read]);
-            file.write_all(&chunk[..read])?;
         }
-        if left != 0 || hasher.finish() != record.sha256 {
-            return Err(unexpected(&format!("the wrong content for {}", path.display())));
+    }
+
+    /// Replaces a file unless it is intact, and saves whatever is in its way. Readers never see a part of it.
+    fn repair_file(
+        &self,
+        path: &Path,
+        record: &FileRecord,
+        content: &mut impl Read,
+    ) -> io::Result<()> {
+        let name = path.strip_prefix(&self.directory).map_err(io::Error::other)?;
+        let folders =
+            Vec::from_iter(name.ancestors().skip(1).take_while(|it| *it != Path::new(SUBMISSIONS)));
+        if let Some(obstacle) = folders.iter().rev().find(|it| !is_folder(&self.directory.join(it)))
+        {
+            self.writer.save(obstacle)?;
         }
-        file.sync_all()
+        if path.is_file() && sha256_of(path).is_ok_and(|found| found == record.sha256) {
+            return Ok(());
+        }
+        let temporary = self.writer.temporary("file");
+        copy_checked(content, File::create(&temporary)?, PartialFile::default(), record)?;
+        self.writer.require_lock()?;
+        self.writer.save(name)?;
+        path.parent().map_or(Ok(()), fs::create_dir_all)?;
+        fs::rename(temporary, path)
     }
 }
 
-/// Removes a file, if it exists.
-fn remove_file(path: &Path) -> io::Result<()> {
-    ignore_not_found(fs::remove_file(path))
-}
-
-/// Removes a folder recursively, if it exists.
-fn remove_folder(path: &Path) -> io::Result<()> {
-    ignore_not_found(fs::remove_dir_all(path))
-}
-
-fn ignore_not_found(removed: io::Result<()>) -> io::Result<()> {
-    match removed {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-        removed => removed,
+/// Appends the rest of a file to the `part` that it has, and checks the whole against its record.
+fn copy_checked(
+    content: &mut impl Read,
+    mut file: File,
+    part: PartialFile,
+    record: &FileRecord,
+) -> io::Result<()> {
+    let mut hasher: ContentHasher = part.hasher;
+    let size = usize::try_from(record.size).unwrap_or(CHUNK_BYTES);
+    let mut chunk = vec![0; CHUNK_BYTES.min(size.max(1))];
+    let mut left = record.size.saturating_sub(part.bytes);
+    loop {
+        let read = content.read(&mut chunk)?;
+        if read == 0 {
+            break;
+        }
+        left = left
+            .checked_sub(read as u64)
+            .ok_or_else(|| unexpected("a file that is longer than listed"))?;
+        hasher.update(&chunk[..read]);
+        file.write_all(&chunk[..read])?;
     }
+    if left != 0 || hasher.finish() != record.sha256 {
+        return Err(unexpected(&format!("the wrong content for {}", record.path)));
+    }
+    file.sync_all()
 }
 
 /// `<index>-<kind>.cose`, or `<SHA-256>.checkpoint`.

@@ -78,6 +78,21 @@ impl Leftovers {
         )))
     }
 
+    /// Refuses to say that no copy is left while files in or beside the release may be copies.
+    pub(super) fn require_strays_declared(
+        &self,
+        copies: &[std::path::PathBuf],
+    ) -> Result<(), Failure> {
+        if copies.is_empty() || matches!(self.copies, Leftover::Remains(_)) {
+            return Ok(());
+        }
+        Err(Failure::refused(format!(
+            "the release is purged, but nothing was signed, because recalled work may still be in {}; delete each file \
+             that has any and move the others elsewhere, or declare the copies with --copies 'WHAT: WHY'",
+            crate::progress::some_paths(copies)
+        )))
+    }
+
     /// Warns before the consumer signs that nothing was derived from work on which they reported training a model.
     pub(super) async fn warn_of_models(
         &self,

@@ -43,7 +43,11 @@ pub(super) async fn follow(
         None => empty_state(client)?,
     };
     let (mut known, mut trusted) = follow_log(client, before).await?;
-    let then = downloaded_at(client, folder)?;
+    let is_logged = known.lists_release(folder.release().1);
+    let Some(then) = downloaded_at(client, folder, is_logged)? else {
+        state.map_or(Ok(()), |path| save_state(path, &known))?;
+        return Ok((known, None));
+    };
     let restored = restored_size(client, then.checkpoint())?;
     // A cosigned checkpoint can still lag a download's.
     for _ in 0..CHECKPOINT_RETRIES {
@@ -79,9 +83,19 @@ fn shorter(folder: &ReleaseFolder, found: TreeSize, required: TreeSize) -> Failu
     inconsistent(folder, &format_args!("it has {found} entries, but had {required}"))
 }
 
-/// The checkpoint of the newest download.
-fn downloaded_at(client: &Client, folder: &ReleaseFolder) -> Result<TrustedCheckpoint, Failure> {
-    client.pin()?.policy().evaluate(&folder.checkpoint()?).map_err(|error| match error {
+/// The checkpoint of the newest download. A damaged one is `None` if the log `has_release`, which then stands in for it.
+fn downloaded_at(
+    client: &Client,
+    folder: &ReleaseFolder,
+    has_release: bool,
+) -> Result<Option<TrustedCheckpoint>, Failure> {
+    let evaluated = client.pin()?.policy().evaluate(&folder.checkpoint());
+    if has_release
+        && evaluated.as_ref().is_err_and(|it| !matches!(it, TrustError::QuorumNotMet { .. }))
+    {
+        return Ok(None);
+    }
+    evaluated.map(Some).map_err(|error| match error {
         TrustError::QuorumNotMet { .. } => Failure::refused(format!(
             "{} was downloaded before the witnesses cosigned, so nothing was changed: {error}; \
              export the release again, then rerun this command",

@@ -1,28 +1,31 @@
 //! Deleting recalled submissions from a downloaded release, and confirming the deletion. Suspended ones are preserved.
 //!
-//! Recalls are read from the log under the trust policy, so the service alone can neither force nor prevent a deletion. Files
-//! are first moved to a staging folder, and deleted only if the rest of the release verifies. No step depends on a clock.
+//! Recalls are read from the log under the trust policy, so the service alone can neither force nor prevent a deletion. Damage
+//! elsewhere in the release does not prevent one either. No decision depends on a clock.
 
 mod confirm;
 mod folder;
 mod history;
 mod other_runs;
 mod plan;
+mod recover;
 mod run_logs;
 mod runs;
 mod staging;
+mod strays;
 
-use std::path::PathBuf;
+use std::{io, path::PathBuf};
 
-use attestry_client::{Client, failure::Failure, write};
+use attestry_client::{Client, failure::Failure};
+use attestry_platform::keys::file::create_private_directory;
 use attestry_proof::{
-    cose::{SignedStatement, Subject, statement::MAX_STATEMENT_BYTES},
+    cose::{Subject, statement::MAX_STATEMENT_BYTES},
     payload::status::SubmissionStatus,
 };
 use attestry_verify::{
     Arguments as Verification,
     follow::Follower,
-    release::{SUBMISSIONS, read_whole},
+    release::{STATEMENTS, SUBMISSIONS, read_whole},
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde::Serialize;
@@ -36,9 +39,15 @@ use self::{
 };
 use crate::{
     Error, Event, Progress, Warning,
-    download::documents,
+    directory::{Writer, identity::parse_public, lists::Lists, remove_all},
+    download::{
+        evidence::write_statement,
+        publish,
+        reinstated::status_file_name,
+        resume::{PARTIAL_OPENINGS, partial_openings},
+    },
     signing::{Logged, SigningOptions},
-    verify::verify,
+    verify::{is_intact, verify_as_writer},
 };
 
 pub use self::{
@@ -100,6 +109,12 @@ pub struct Purged {
     pub removed: Vec<Uuid>,
     /// The files and folders of evaluation runs that this call deleted or rewrote.
     pub run_files: Vec<PathBuf>,
+    /// Whether the rest of the release verifies, apart from the members that must be preserved.
+    pub intact: bool,
+    /// Files in or beside the release that may still have recalled work.
+    pub copies: Vec<PathBuf>,
+    /// Where this call has moved the user's own and edited files that were in its way.
+    pub saved: Vec<PathBuf>,
     /// The confirmations that this call signed.
     pub confirmed: Vec<Logged>,
     /// Whether a restore lost the release, which recalls all of it.
@@ -115,12 +130,13 @@ pub struct Purged {
     pub is_unconfirmed: bool,
 }
 
-/// Deletes the recalled members of a release, and confirms that if [`Purge::leftovers`] is set.
+/// Deletes the recalled members of a release, and confirms that if [`Purge::leftovers`] is set. It first waits for any
+/// download or other purge of that directory. If the rest of the release is damaged, it warns, and [`Purged::intact`] is false.
 ///
 /// # Errors
-/// [`Error::LegalHold`], [`Error::NotVerified`] if the rest of the release is damaged, or a directory that is no release of this
-/// log. Nothing is deleted in these cases. If the log has entries that this version cannot read, or that no checkpoint covers
-/// yet, the error comes after the other recalls are carried out.
+/// [`Error::LegalHold`], or a directory that is no release of this log. Nothing is deleted in these cases. If the log has
+/// entries that this version cannot read, or that no checkpoint covers yet, the error comes after the other recalls are
+/// carried out.
 pub async fn purge(client: &Client, request: &Purge, progress: &Progress) -> Result<Purged, Error> {
     progress.cancellable(delete_and_confirm(client, request, progress)).await
 }
@@ -130,13 +146,19 @@ async fn delete_and_confirm(
     request: &Purge,
     progress: &Progress,
 ) -> Result<Purged, Error> {
-    let folder = ReleaseFolder::open(&request.directory)?;
+    let directory = ReleaseFolder::locate(&request.directory)?;
     request.runs.iter().try_for_each(|path| runs::require_folder(path))?;
+    let writer = Writer::acquire(&directory, "purge", progress).await?;
+    let unusable = |error: io::Error| writer.unusable(&error);
+    let mut folder = ReleaseFolder::open(client, &writer).await?;
     let staging = Staging::beside(folder.path())?;
     let logged = client.about().await?.size;
     let (known, loss) = history::follow(client, &folder, request.state.as_deref()).await?;
     let is_lost = loss.is_some_and(|it| it.has_release);
-    let mut plan = folder.plan(&known, client.origin(), (client.format_version(), loss))?;
+    folder.authenticate(client, &known, &writer).await?;
+    writer.leave_as_found().map_err(unusable)?;
+    let lists = folder.lists()?;
+    let mut plan = folder.plan(&known, &lists, client.format_version(), loss);
     plan.decide_versions(client, folder.name(), |id| is_final(&known, id)).await?;
     let still_requested = plan.apply_cases(client, folder.release().0).await?;
     plan.apply_holds(client, folder.release().0, &staging).await?;
@@ -144,42 +166,71 @@ async fn delete_and_confirm(
     let replaced = plan.replaced(client, &folder, &known).await?;
     let mut affected =
         [&plan.recalled[..], &plan.suspended, &plan.held, &plan.restated, &replaced].concat();
+    let has_changes = is_lost || !affected.is_empty() || staging.exists();
     // The rest of the release would not verify with a status that this version cannot read.
     affected.retain(|it| !is_lost && !known.unread().contains(&it.status_entry.0));
-    save_status_entries(client, &folder, &affected).await?;
+    let statuses = missing_statuses(client, &folder, &affected).await?;
     progress.check()?;
-    let removed = stage_recalled(&folder, &staging, &plan.recalled)?;
-    if !affected.is_empty() {
-        documents::write_for(client.format_version(), folder.path())
-            .map_err(|error| folder.unusable(&error))?;
-    }
-    match is_lost {
-        true => documents::remove(folder.path()).map_err(|error| folder.unusable(&error))?,
-        false => verify_remainder(client, &folder, &staging, &plan, progress)?,
+    let links = Vec::from_iter(plan.recalled.iter().filter_map(|it| folder.link_of(it.submission)));
+    plan.recalled.retain(|it| folder.link_of(it.submission).is_none());
+    let (mut removed, mut staged) = (Vec::new(), Vec::new());
+    if has_changes {
+        writer.begin().map_err(unusable)?;
+        save_statuses(&writer, &statuses).map_err(unusable)?;
+        removed = stage_recalled(&writer, &folder, &staging, lists, &ids(&plan.recalled))?;
+        // Without documents, loaders find no task at all, which is better than a recalled one.
+        if is_lost || publish::write_for(client.format_version(), &writer).is_err() {
+            publish::remove(&writer).map_err(unusable)?;
+        }
+        staged = staging.openings().map_err(unusable)?;
+        strays::separate(&writer, &staging, &staged).map_err(unusable)?;
     }
     if !removed.is_empty() {
         warn_of_copies(&folder, &staging, progress);
     }
+    let mut stray_copies = Vec::new();
+    if !plan.recalled.is_empty() {
+        // This comes first, because the staging folder has the only hashes of the recalled files.
+        stray_copies = strays::find_copies(&writer, &ids(&plan.recalled), &staged, staging.path())
+            .map_err(unusable)?;
+    }
+    staging.delete()?;
+    writer.leave_as_found().map_err(unusable)?;
     let run_files =
         runs::purge(&request.runs, &recalls(&folder, &known, &ids(&plan.recalled)), progress)?;
-    staging.delete()?;
+    let intact = !is_lost && verify_remainder(client, &writer, progress)?;
+    let saved = writer.report_saved();
+    if !stray_copies.is_empty() {
+        progress.warn(&Warning::StrayCopies(stray_copies.clone()));
+    }
     let PurgePlan { recalled, suspended, cleared_again, held, .. } = plan;
     let mut purged = Purged {
         directory: folder.path().to_owned(),
         size: known.size().0,
-        members: folder.members().len(),
+        members: folder.member_count(),
         recalled,
         suspended,
         cleared_again,
         held,
         removed,
         run_files,
+        intact,
+        copies: stray_copies,
+        saved,
         confirmed: Vec::new(),
         is_lost,
         is_download_lost: loss.is_some() && !is_lost,
         is_unconfirmed: false,
     };
     progress.emit(Event::Purged(&purged));
+    if let Some(link) = links.first() {
+        return Err(Failure::usage(format!(
+            "{} is recalled, but is a link, so it was not deleted and nothing was signed; delete the link and what it \
+             points to, then rerun this command",
+            link.display()
+        ))
+        .into());
+    }
     let deleted = ids(&purged.recalled);
     staging.require_none_beside(&deleted)?;
     let is_unsigned = !purged.removed.is_empty() || staging.is_unsigned();
@@ -198,6 +249,7 @@ async fn delete_and_confirm(
     }
     if let Some(leftovers) = request.leftovers.as_ref().filter(|_| is_confirmable) {
         progress.check()?;
+        leftovers.require_strays_declared(&purged.copies)?;
         leftovers.require_declared(&copies)?;
         staging.require_removable_marker()?;
         leftovers.warn_of_models(client, folder.release().0, &deleted, progress).await;
@@ -258,88 +310,86 @@ fn warn_of_copies(folder: &ReleaseFolder, staging: &Staging, progress: &Progress
     }
 }
 
-/// Requires that the release verifies without the staged members.
-fn verify_remainder(
+/// Whether the rest of the release verifies. If it does, an earlier interruption has left no trace.
+fn verify_remainder(client: &Client, writer: &Writer, progress: &Progress) -> Result<bool, Error> {
+    let directory = writer.directory().to_owned();
+    let verification = Verification::of(vec![directory.clone()], client.pin()?.path().to_owned());
+    let is_verified = verify_as_writer(&verification, progress).is_ok_and(|it| is_intact(&it));
+    progress.check()?;
+    if is_verified {
+        writer.finish().map_err(|error| writer.unusable(&error))?;
+    } else {
+        progress.warn(&Warning::ReleaseDamaged(directory));
+    }
+    Ok(is_verified)
+}
+
+/// Fetches the status statements that explain why members are unavailable, unless the release has them intact.
+async fn missing_statuses(
     client: &Client,
     folder: &ReleaseFolder,
-    staging: &Staging,
-    plan: &PurgePlan,
-    progress: &Progress,
-) -> Result<(), Error> {
-    let trust = client.pin()?.path().to_owned();
-    let mut report = verify(&Verification::of(vec![folder.path().into()], trust), false, progress)?;
-    plan.drop_expected_findings(&mut report);
-    staging.drop_expected_findings(&mut report);
-    if report.verified {
-        return Ok(());
-    }
-    let staged = staging
-        .exists()
-        .then(|| format!(": the removed files are in {}", staging.path().display()));
-    let message = format!(
-        "the rest of {} does not verify, so nothing was deleted{}; repair it, then rerun this \
-         command",
-        folder.path().display(),
-        staged.unwrap_or_default()
-    );
-    Err(Error::NotVerified { report: Box::new(report), message })
-}
-
-/// Saves the status statements that explain why members are unavailable.
-async fn save_status_entries(
-    client: &Client,
-    folder: &ReleaseFolder,
-    recalled: &[Affected],
-) -> Result<(), Failure> {
-    let missing = recalled.iter().filter_map(|it| {
-        let path = folder.status_path(it.status_entry);
-        // An earlier attempt may have left a partial file.
-        let is_whole = read_whole(&path, MAX_STATEMENT_BYTES)
-            .is_ok_and(|bytes| SignedStatement::parse(&bytes).is_ok());
-        (!is_whole).then_some((*it, path))
-    });
-    let fetched =
-        stream::iter(missing.collect::<Vec<_>>())
-            .map(|(it, path)| async move {
-                Ok::<_, Failure>((status_statement(client, it).await?, path))
-            })
-            .buffered(REQUESTS_AT_ONCE);
-    fetched.try_for_each(|(status, path)| async move { write(&path, &status) }).await
-}
-
-/// Moves recalled members to staging. Returns those that were still present.
-fn stage_recalled(
-    folder: &ReleaseFolder,
-    staging: &Staging,
-    recalled: &[Affected],
-) -> Result<Vec<Uuid>, Failure> {
-    let listed = folder.listed()?;
-    let is_here = |id: &Uuid| listed.contains(id) || folder.has(*id);
-    let ids = ids(recalled);
-    let here: Vec<Uuid> = ids.iter().copied().filter(is_here).collect();
-    if here.is_empty() && !staging.exists() {
-        return Ok(here);
-    }
-    folder.require_folders(&here)?;
-    staging.begin()?;
-    for id in &here {
-        staging.take(&folder.path().join(SUBMISSIONS), *id)?;
-    }
-    // An earlier attempt may have stopped between any two steps.
-    folder.unlist(&ids, staging)?;
-    Ok(here)
-}
-
-/// Fetches a member's status statement with its payload and receipt.
-async fn status_statement(client: &Client, it: Affected) -> Result<Vec<u8>, Failure> {
-    let other = || {
-        Failure::refused(format!("entry {} is no longer the same status entry", it.status_entry))
+    affected: &[Affected],
+) -> Result<Vec<(Affected, Vec<u8>)>, Failure> {
+    let is_about = |it: &Affected, bytes: &[u8]| {
+        parse_public(bytes).is_some_and(|(statement, _)| {
+            statement.header().subject == Subject::Submission(it.submission)
+        })
     };
-    let bytes = client.transparent_statement(it.status_entry).await?;
-    let (statement, mut attachments) = SignedStatement::parse(&bytes).map_err(|_| other())?;
-    if statement.header().subject != Subject::Submission(it.submission) {
-        return Err(other());
+    let is_missing = |it: &Affected| {
+        !read_whole(&folder.status_path(it.status_entry), MAX_STATEMENT_BYTES)
+            .is_ok_and(|bytes| is_about(it, &bytes))
+    };
+    let missing = Vec::from_iter(affected.iter().copied().filter(is_missing));
+    let fetches =
+        Vec::from_iter(missing.iter().map(|it| recover::public_statement(client, it.status_entry)));
+    let fetched: Vec<Vec<u8>> =
+        stream::iter(fetches).buffered(REQUESTS_AT_ONCE).try_collect().await?;
+    let statuses = Vec::from_iter(missing.into_iter().zip(fetched));
+    match statuses.iter().find(|(it, bytes)| !is_about(it, bytes)) {
+        Some((it, _)) => Err(Failure::refused(format!(
+            "entry {} is no longer the same status entry",
+            it.status_entry
+        ))),
+        None => Ok(statuses),
     }
-    attachments.payload = Some(client.public_payload(statement.payload_digest()).await?);
-    attachments.encode(&statement).map_err(|_| other())
+}
+
+fn save_statuses(writer: &Writer, statuses: &[(Affected, Vec<u8>)]) -> io::Result<()> {
+    create_private_directory(&writer.directory().join(STATEMENTS))?;
+    statuses.iter().try_for_each(|(it, bytes)| {
+        write_statement(writer, &status_file_name(it.status_entry), bytes)
+    })
+}
+
+/// Moves recalled members to staging, and takes them out of the lists. Returns those that were still present.
+fn stage_recalled(
+    writer: &Writer,
+    folder: &ReleaseFolder,
+    staging: &Staging,
+    mut lists: Lists,
+    recalled: &[Uuid],
+) -> Result<Vec<Uuid>, Failure> {
+    let unusable = |error: io::Error| writer.unusable(&error);
+    let here =
+        Vec::from_iter(recalled.iter().copied().filter(|id| lists.has(*id) || folder.has(*id)));
+    let partial = partial_openings(folder.path()).map_err(unusable)?;
+    let partial = partial.filter(|(member, _)| recalled.contains(&member.submission));
+    if !here.is_empty() {
+        let mut lines = partial.iter().flat_map(|(_, line)| line).copied().collect::<Vec<u8>>();
+        for id in &here {
+            lines.extend(lists.line_of(*id).map_err(unusable)?.unwrap_or_default());
+            lists.remove(*id);
+        }
+        staging.begin()?;
+        staging.add_openings(&lines).map_err(unusable)?;
+        writer.require_lock().map_err(unusable)?;
+        for id in &here {
+            staging.take(&folder.path().join(SUBMISSIONS), *id)?;
+        }
+    }
+    if partial.is_some() {
+        remove_all(&folder.path().join(PARTIAL_OPENINGS)).map_err(unusable)?;
+    }
+    lists.write(writer, None).map_err(unusable)?;
+    Ok(here)
 }

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use attestry_client::{Client, failure::Failure};
 use attestry_proof::size::LeafIndex;
-use attestry_verify::{Report, Verdict, follow::Follower};
+use attestry_verify::follow::Follower;
 use serde::Serialize;
 use uuid::Uuid;
 
 use super::{folder::ReleaseFolder, staging::Staging};
-use crate::{Error, verify::NOT_CLEARED_CODES};
+use crate::Error;
 
 /// A member whose status has changed since the release. It is serialized as its ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -157,23 +157,5 @@ impl PurgePlan {
         self.held.sort_by_key(|it| it.submission);
         self.held.dedup();
         Ok(())
-    }
-
-    /// Drops the findings about preserved members, so that they do not block the deletion of others.
-    pub(super) fn drop_expected_findings(&self, report: &mut Report) {
-        let staying = (self.cleared_again.len() + self.suspended.len() + self.held.len()) as u64;
-        for release in &mut report.releases {
-            let found: u64 =
-                NOT_CLEARED_CODES.iter().filter_map(|code| release.finding_counts.get(code)).sum();
-            if found == 0 || found > staying {
-                continue;
-            }
-            release.findings.retain(|finding| !NOT_CLEARED_CODES.contains(&finding.code));
-            release.finding_counts.retain(|code, _| !NOT_CLEARED_CODES.contains(code));
-            if release.finding_counts.is_empty() && release.status.proven {
-                release.verdict = Verdict::Verified;
-            }
-        }
-        report.decide();
     }
 }

@@ -1,21 +1,19 @@
-//! Holds removed files next to the release until the rest verifies. If the release is a mount point, such as a
+//! Holds removed files next to the release until they are deleted, so that a member leaves it in one step. If the release is a mount point, such as a
 //! container volume, files cannot be renamed out of it and are staged inside.
 
 use std::{
     fs::{self, File},
-    io,
+    io::{self, Write as _},
     path::{Path, PathBuf},
 };
 
 use attestry_client::failure::Failure;
 use attestry_platform::keys::file::create_private_directory;
-use attestry_verify::{
-    Report, Verdict,
-    release::{ATTESTATIONS, OPENINGS, SUBMISSIONS, is_litter},
-};
+use attestry_proof::release::MemberOpenings;
+use attestry_verify::release::{ATTESTATIONS, OPENINGS, SUBMISSIONS, is_litter};
 use uuid::Uuid;
 
-use super::folder::ListRewrite;
+use crate::directory::lists::each_opening;
 
 /// Suffix of the staging folder's name.
 const SUFFIX: &str = ".purge";
@@ -25,13 +23,12 @@ const INSIDE: &str = ".purge";
 const MOUNTS: &str = "/proc/self/mountinfo";
 /// Suffix of the marker file for an unconfirmed deletion.
 const UNSIGNED: &str = ".unsigned";
-/// Suffix of a list that is being rewritten.
+/// Suffix of a list that an earlier version was rewriting.
 const NEW: &str = ".new";
 
 /// The folder beside a release, or inside it.
 pub(super) struct Staging {
     path: PathBuf,
-    is_inside: bool,
     unsigned: PathBuf,
 }
 
@@ -45,7 +42,7 @@ impl Staging {
         };
         let is_inside = is_mount_point(directory);
         let path = if is_inside { directory.join(INSIDE) } else { beside(SUFFIX) };
-        let staging = Self { path, is_inside, unsigned: beside(UNSIGNED) };
+        let staging = Self { path, unsigned: beside(UNSIGNED) };
         match staging.is_ours() {
             Ok(true) => Ok(staging),
             Ok(false) => Err(staging.unusable(
@@ -103,21 +100,6 @@ impl Staging {
         }
     }
 
-    /// Drops the finding that a staging folder inside the release causes.
-    pub(super) fn drop_expected_findings(&self, report: &mut Report) {
-        for release in &mut report.releases {
-            let [one] = &release.findings[..] else { continue };
-            let is_it = one.code == "file-extra" && one.path.as_deref() == Some(INSIDE);
-            let is_all = release.finding_counts.values().sum::<u64>() == 1;
-            if self.is_inside && is_it && is_all && release.status.proven {
-                release.findings.clear();
-                release.finding_counts.clear();
-                release.verdict = Verdict::Verified;
-            }
-        }
-        report.decide();
-    }
-
     /// Creates the folder and the unconfirmed-deletion marker, which outlasts a crash from here on.
     pub(super) fn begin(&self) -> Result<(), Failure> {
         let made = create_private_directory(&self.path.join(SUBMISSIONS));
@@ -170,8 +152,19 @@ impl Staging {
         }
     }
 
-    pub(super) fn lists(&self, name: &str) -> io::Result<ListRewrite> {
-        ListRewrite::new(self.path.join(format!("{name}{NEW}")), &self.path.join(name))
+    /// Keeps the lines with the staged members' files, beside those of an earlier attempt.
+    pub(super) fn add_openings(&self, lines: &[u8]) -> io::Result<()> {
+        let mut file = File::options().create(true).append(true).open(self.path.join(OPENINGS))?;
+        // An earlier attempt may have stopped within a line.
+        file.write_all(b"\n")?;
+        file.write_all(lines)?;
+        file.sync_all()
+    }
+
+    /// The files of the staged members.
+    pub(super) fn openings(&self) -> io::Result<Vec<MemberOpenings>> {
+        let mut staged = Vec::new();
+        each_opening(&self.path.join(OPENINGS), |member, _| staged.push(member)).map(|_| staged)
     }
 
     /// Counts staged symbolic and hard links, whose content outlives their deletion.

@@ -1,0 +1,151 @@
+//! Puts a release's generated documents in place, and tells them from the user's edits by their checksums.
+
+use std::{
+    collections::{BTreeSet, HashMap},
+    fs::{self, File},
+    io::{self, BufRead as _, BufReader, BufWriter, Read as _, Write as _},
+    path::Path,
+    time::SystemTime,
+};
+
+use attestry_export::card::Card;
+use attestry_proof::{format::FormatVersion, hash::Hash};
+use attestry_verify::release::{
+    ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS,
+};
+
+use super::documents::{LISTED, SUMS, generate, hash_of, names};
+use crate::{
+    directory::{WORK, Writer, exists, lists::each_opening, remove_all},
+    scan::files::sha256_of,
+};
+
+/// The writer's temporary folder for new documents. They are complete once it has [`SUMS`].
+const STAGED: &str = "documents";
+/// A line of [`SUMS`] has a hash and one path.
+const SUMS_LINE_BYTES_MAX: u64 = 64 << 10;
+
+/// Replaces the documents with those for the verifiers of a format version, and saves any that the user has edited.
+pub(crate) fn write_for(format: FormatVersion, writer: &Writer) -> io::Result<Card> {
+    let staged = writer.temporary(STAGED);
+    fs::create_dir_all(&staged)?;
+    let card = generate(format, writer.directory(), &staged)?;
+    publish(writer).map(|()| card)
+}
+
+/// Moves complete new documents into place. The next writer finishes this after a crash, so a document differs from the
+/// old checksums only if the user has edited it.
+pub(crate) fn publish(writer: &Writer) -> io::Result<()> {
+    let (directory, staged) = (writer.directory(), writer.directory().join(WORK).join(STAGED));
+    if !staged.join(SUMS).is_file() {
+        return Ok(());
+    }
+    writer.require_lock()?;
+    let edited = edited(directory);
+    for name in LISTED.into_iter().chain([SUMS]).filter(|name| staged.join(name).exists()) {
+        let (old, new) = (directory.join(name), staged.join(name));
+        // An unchanged file keeps its identity, for the sake of loaders that have it open.
+        if name != SUMS && hash_of(&old) == Some(sha256_of(&new)?) {
+            fs::remove_file(new)?;
+            continue;
+        }
+        if edited.contains(&name) {
+            writer.save(name)?;
+        }
+        fs::rename(new, old)?;
+    }
+    Ok(())
+}
+
+/// The documents that differ from their checksums, and the checksums themselves if they list a file of the user's.
+fn edited(directory: &Path) -> Vec<&'static str> {
+    let (mut recorded, mut is_foreign) = (HashMap::new(), false);
+    let path = directory.join(SUMS);
+    if let Some(file) = path.is_file().then(|| File::open(&path).ok()).flatten() {
+        let (mut file, mut line) = (BufReader::new(file), Vec::new());
+        while !is_foreign
+            && file
+                .by_ref()
+                .take(SUMS_LINE_BYTES_MAX)
+                .read_until(b'\n', &mut line)
+                .is_ok_and(|read| read > 0)
+        {
+            let text = String::from_utf8_lossy(&line);
+            let (hash, name) = text.trim_end().split_once("  ").unwrap_or_default();
+            let top = name.split('/').next().unwrap_or_default();
+            if let Some(name) = LISTED.into_iter().find(|it| *it == name) {
+                recorded.insert(name, Hash::from_hex(hash));
+            } else {
+                is_foreign =
+                    ![SUBMISSIONS, STATEMENTS, MEMBERS, OPENINGS, ATTESTATIONS, CHECKPOINT]
+                        .contains(&top);
+            }
+            line.clear();
+        }
+    }
+    let differs = |name: &&str| {
+        let (path, recorded) = (directory.join(name), recorded.get(name).copied().flatten());
+        exists(&path) && (recorded.is_none() || hash_of(&path) != recorded)
+    };
+    let sums = (is_foreign || exists(&path) && !path.is_file()).then_some(SUMS);
+    LISTED.into_iter().filter(differs).chain(sums).collect()
+}
+
+/// Removes the documents, so that no loader finds a task. Those that the user has edited are saved.
+pub(crate) fn remove(writer: &Writer) -> io::Result<()> {
+    edited(writer.directory()).into_iter().try_for_each(|name| writer.save(name))?;
+    LISTED.iter().chain([&SUMS]).try_for_each(|name| remove_all(&writer.directory().join(name)))
+}
+
+/// What the documents are generated from, apart from the members' files.
+#[derive(PartialEq, Eq)]
+pub(super) struct Inputs {
+    lists: [Option<(u64, SystemTime)>; 3],
+    statements: BTreeSet<String>,
+}
+
+impl Inputs {
+    pub(super) fn of(directory: &Path) -> Self {
+        let stamp = |name| {
+            let metadata = fs::metadata(directory.join(name)).ok()?;
+            Some((metadata.len(), metadata.modified().ok()?))
+        };
+        let statements = names(&directory.join(STATEMENTS)).into_iter().flatten();
+        Self {
+            lists: [MEMBERS, OPENINGS, ATTESTATIONS].map(stamp),
+            statements: statements.filter(|name| name.ends_with(".cose")).collect(),
+        }
+    }
+}
+
+/// Updates only the checksums of the evidence, if the documents are intact and still have the inputs `before`. The card
+/// then has only the totals. The verification that follows catches documents that were outdated all the same.
+pub(super) fn keep_if_current(writer: &Writer, before: &Inputs) -> io::Result<Option<Card>> {
+    let directory = writer.directory();
+    let is_complete = LISTED.iter().all(|name| directory.join(name).is_file());
+    if Inputs::of(directory) != *before || !is_complete || !edited(directory).is_empty() {
+        return Ok(None);
+    }
+    let (staged, partial) = (writer.temporary(STAGED), writer.temporary(SUMS));
+    let mut sums = BufWriter::new(File::create(&partial)?);
+    for line in BufReader::new(File::open(directory.join(SUMS))?).lines() {
+        let line = line?;
+        let name = line.split_once("  ").unwrap_or_default().1;
+        if name != CHECKPOINT && !name.starts_with(STATEMENTS) {
+            writeln!(sums, "{line}")?;
+        }
+    }
+    let statements = BTreeSet::from_iter(names(&directory.join(STATEMENTS))?);
+    for name in
+        statements.iter().map(|name| format!("{STATEMENTS}/{name}")).chain([CHECKPOINT.to_owned()])
+    {
+        writeln!(sums, "{}  {name}", sha256_of(&directory.join(&name))?)?;
+    }
+    sums.flush()?;
+    fs::create_dir_all(&staged)?;
+    fs::rename(partial, staged.join(SUMS))?;
+    publish(writer)?;
+    let mut card = Card::default();
+    each_opening(&directory.join(OPENINGS), |member, _| card.add_files(&member))?;
+    Ok(Some(card))
+}
