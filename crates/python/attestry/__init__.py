@@ -6,6 +6,8 @@ returns what was verified or raises:
 * `NotVerified`: something is wrong, or not enough is there; `findings` say what.
 * `UnusableInput`: nothing can be said, such as about a file that is not there.
 
+`pairs` and `Dataset` read the tasks of a release, and warn about damaged ones.
+
 Long work runs outside the interpreter's lock, on all cores, and Ctrl-C ends it.
 """
 
@@ -13,18 +15,32 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from typing import Any, Optional, Union, cast
 
 from . import _native
 from ._client import Client, Refused, ServiceError, scan
-from ._findings import AttestryError, Finding, MembersUnavailable, NotProven, NotVerified, UnusableInput, refusal
+from ._dataset import Dataset
+from ._findings import (
+    AttestryError,
+    DamageWarning,
+    Finding,
+    MembersUnavailable,
+    NotProven,
+    NotVerified,
+    UnusableInput,
+    refusal,
+)
+from ._pairs import Pairs, pairs
+from ._paths import expand, expand_each, expand_optional
 from ._results import Download, Invitation, Purge, Scan, SubmissionStatus, Submitted, Sync, Use
 from ._types import Effort, File, Occupation, Pack, Pair, Release, ReleaseStatement, Statement
 
 __all__ = [
     "AttestryError",
     "Client",
+    "DamageWarning",
+    "Dataset",
     "Download",
     "Effort",
     "File",
@@ -79,7 +95,8 @@ def verify_dir(
     a finding, whose `disposition` says which. Without it, only what the directory itself tells is known.
     Desktop litter is listed in `["ignored"]`; with `strict`, it is a finding.
     """
-    report = _verify([path], trust, status=(status, as_of, strict), sample=sample, jobs=jobs, cache=cache)
+    state = (expand_optional(status), as_of, strict)
+    report = _verify([path], trust, status=state, sample=sample, jobs=jobs, cache=expand_optional(cache))
     release = _only(report, "releases", path, "no release")
     facts = _only(report, "release_facts", path, "no release")
     release["facts"] = {name: facts[name] for name in ("signed_by_contractor", "vouched_by_service")}
@@ -101,75 +118,8 @@ def verify_receipt(path: _Path, trust: _Path, beside: Iterable[_Path] = ()) -> S
     `beside` names more evidence, where it is not attached: a proof, the payload, the log's genesis statement.
     """
     report = _verify([path, *beside], trust)
-    own = [it for it in report["statements"] if it["file"] == os.fspath(path)]
+    own = [it for it in report["statements"] if it["file"] == expand(path)]
     return cast(Statement, _only({"own": own}, "own", path, "no statement"))
-
-
-def pairs(
-    path: _Path, trust: _Path, jobs: Optional[int] = None, status: Optional[_Path] = None, strict: bool = False
-) -> Pairs:
-    """Requests and the work that answered them, of a release on disk, each verified before you get it.
-
-    Raises `NotVerified` if the release itself does not verify, and in the middle if its lists break off.
-    What is wrong with single submissions keeps only these from you: see `Pairs.findings`. `status` is as for
-    `verify_dir`: what the log took back by then does not come.
-    """
-    try:
-        opened = _native.open_pairs(path, trust, status=status, jobs=jobs, strict=strict)
-    except ValueError as error:
-        raise UnusableInput(str(error)) from None
-    if isinstance(opened, str):
-        raise refusal(json.loads(opened))
-    return Pairs(opened, os.fspath(path))
-
-
-class Pairs(Iterator[Pair]):
-    """Verified submissions as plain dicts, in the order of their ids. Made by `pairs`."""
-
-    release: ReleaseStatement
-    """What the service stated about the release."""
-    findings: list[Finding]
-    """What is wrong with submissions that were left out, as far as the iteration has come."""
-
-    def __init__(self, native: _native.Pairs, root: str) -> None:
-        self.release = json.loads(native.release())
-        self.findings = []
-        self._native = native
-        self._root = root
-        self._ready: Iterator[Pair] = iter(())
-        self._is_cut_short = False
-
-    @property
-    def ignored(self) -> list[str]:
-        """Desktop litter that was seen so far. It is never yielded."""
-        return self._native.ignored()
-
-    def __iter__(self) -> Pairs:
-        return self
-
-    def __next__(self) -> Pair:
-        while True:
-            pair = next(self._ready, None)
-            if pair is not None:
-                return pair
-            if self._is_cut_short:
-                raise NotVerified(self.findings, {"verdict": "failed"})
-            read = self._native.read()
-            if read is None:
-                raise StopIteration
-            members, tasks = json.loads(read)
-            self.findings += [Finding.of_release(it) for it in members["findings"]]
-            self._is_cut_short = members["is_cut_short"]
-            self._ready = map(self._placed, members["pairs"], tasks)
-
-    def _placed(self, pair: Pair, task: dict[str, Any]) -> Pair:
-        """The pair with its task's columns, and with paths that can be opened."""
-        verified = {file["path"] for file in pair["request"] + pair["deliverable"]}
-        for column in ("prompt_files", "reference_files", "deliverable_files", "rubric_files"):
-            task[column] = [os.path.join(self._root, path) for path in task[column] if path in verified]
-        for file in pair["request"] + pair["deliverable"]:
-            file["path"] = os.path.join(self._root, file["path"])
-        return cast(Pair, {**task, **pair})
 
 
 def _verify(
@@ -179,7 +129,7 @@ def _verify(
     **options: Any,
 ) -> dict[str, Any]:
     try:
-        report: dict[str, Any] = json.loads(_native.verify(paths, trust, status=status, **options))
+        report: dict[str, Any] = json.loads(_native.verify(expand_each(paths), expand(trust), status=status, **options))
     except ValueError as error:
         raise UnusableInput(str(error)) from None
     if report["verdict"] != "verified":

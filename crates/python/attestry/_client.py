@@ -12,6 +12,7 @@ from typing import Any, Literal, Union, cast
 
 from . import _native
 from ._findings import AttestryError, UnusableInput, refusal
+from ._paths import expand, expand_each, expand_optional
 from ._results import Download, Invitation, Purge, Scan, SubmissionStatus, Submitted, Sync, Use
 
 _Path = Union[str, "os.PathLike[str]"]
@@ -34,7 +35,7 @@ def scan(
     threshold: Literal["low", "medium", "high", "critical"] = "high",
 ) -> Scan:
     """Scans files and folders for sensitive information, offline. Findings do not raise: check `["clean"]`."""
-    result = _call(lambda: _native.scan(_each(paths), deny_list, threshold))
+    result = _call(lambda: _native.scan(expand_each(paths), expand_optional(deny_list), threshold))
     report = result["report"]
     return {"clean": result["clean"], "findings": report["findings"], "not_read": report["notRead"], "report": report}
 
@@ -57,7 +58,7 @@ class Client:
     ) -> None:
         self._server = server
         self._key, self._trust, self._passphrase_file = (
-            None if path is None else os.path.abspath(path) for path in (key, trust, passphrase_file)
+            None if path is None else os.path.abspath(expand(path)) for path in (key, trust, passphrase_file)
         )
 
     @classmethod
@@ -101,16 +102,16 @@ class Client:
         """
         _require_signature(sign)
         work = {
-            "request": _each(request),
-            "deliverable": _each(deliverable),
-            "prompt": _each(prompt),
-            "reference": _each(reference),
-            "rubric": _each(rubric),
-            "answers": answers,
-            "out": out,
+            "request": expand_each(request),
+            "deliverable": expand_each(deliverable),
+            "prompt": expand_each(prompt),
+            "reference": expand_each(reference),
+            "rubric": expand_each(rubric),
+            "answers": expand(answers),
+            "out": expand(out),
             "amend": amend,
-            "deny_list": deny_list,
-            "accept": accept,
+            "deny_list": expand_optional(deny_list),
+            "accept": expand_optional(accept),
             "unread_because": unread_because,
         }
         return cast(Submitted, self._run(lambda member: member.submit(work)))
@@ -120,12 +121,14 @@ class Client:
         return cast(SubmissionStatus, self._run(lambda member: member.status(submission)))
 
     def download(self, program: str, version: str, directory: _Path, *, skip_unavailable: bool = False) -> Download:
-        """Downloads a release and verifies it (consumers). The same call resumes. Raises `NotVerified` if it fails.
+        """Downloads a release and verifies it (consumers). Raises `NotVerified` if it fails.
+
+        The same call resumes, updates and repairs. Any number of processes may call it for one directory at once.
 
         If the release is intact but holds suspended or recalled members, that exception is `MembersUnavailable`.
         With `skip_unavailable`, they are listed in `["unavailable"]` instead; `pairs` and tasks.jsonl leave them out.
         """
-        result = self._run(lambda member: member.download(program, version, directory))
+        result = self._run(lambda member: member.download(program, version, expand(directory)))
         if not result["intact" if skip_unavailable else "verified"]:
             raise refusal(result["report"])
         result["unavailable"] = [it["submission"] for it in result["report"]["releases"][0]["findings"]]
@@ -137,7 +140,7 @@ class Client:
         If this version cannot read some entries, it warns and lists them in `["unread"]`. The statuses in the result
         are verified all the same, but `pairs` and `verify_dir` refuse the file until you have updated Attestry.
         """
-        result = self._run(lambda member: member.sync(state, purpose))
+        result = self._run(lambda member: member.sync(expand(state), purpose))
         if result.setdefault("unread", []):
             first = result["unread"][0]
             message = f"this version cannot read entry {first} of the log, which may recall work; update Attestry"
@@ -159,8 +162,9 @@ class Client:
         With `copies`, `backups` and `derived`, it also signs a confirmation of the deletion. Each says what is left
         elsewhere: `"none"`, `"gone"` or `"WHAT: WHY"`. `runs` names folders of evaluation runs to purge too.
         """
-        leftovers, folders = [copies, backups, derived], _each(runs)
-        return cast(Purge, self._run(lambda member: member.purge(directory, state, leftovers, folders)))
+        leftovers, folders = [copies, backups, derived], expand_each(runs)
+        release, state_file = expand(directory), expand_optional(state)
+        return cast(Purge, self._run(lambda member: member.purge(release, state_file, leftovers, folders)))
 
     def uses(self, run: str) -> list[dict[str, Any]]:
         """The recorded uses that have this run name (consumers)."""
@@ -184,7 +188,8 @@ class Client:
         Keep the payload: repeating the call restores only the other two.
         """
         only = None if submissions is None else _each(submissions)
-        usage = {"run": run, "model": model, "kind": kind, "submissions": only, "results": results, "out": out}
+        paths = {"results": expand_optional(results), "out": expand_optional(out)}
+        usage = {"run": run, "model": model, "kind": kind, "submissions": only, **paths}
         return cast(Use, self._run(lambda member: member.record_use(program, version, usage)))
 
     def _run(self, work: Callable[[_native.Member], str]) -> dict[str, Any]:
@@ -204,7 +209,7 @@ class Client:
             if login is None:
                 raise UnusableInput("pass server and key, set ATTESTRY_SERVER and ATTESTRY_KEY, or run: attestry login")
             server, key = login[0] if server is None else server, login[1] if key is None else key
-        return _native.Member(server, key, self._trust, self._passphrase_file, typed_passphrase)
+        return _native.Member(server, expand(key), self._trust, self._passphrase_file, typed_passphrase)
 
 
 def _require_signature(sign: bool) -> None:

@@ -25,6 +25,8 @@ class Finding:
     """The file that it is about, if it is about one; in a release, its path in the directory."""
     disposition: Optional[Literal["suspended", "recalled"]] = None
     """For a member that may not be used: `suspended` means preserve your copies, `recalled` means delete them."""
+    next_step: Optional[str] = None
+    """For a finding about a release, what to do about it."""
 
     @property
     def is_unavailable(self) -> bool:
@@ -35,7 +37,12 @@ class Finding:
     def of_release(cls, found: dict[str, Any]) -> Finding:
         """One of those that reports on releases have."""
         about = {name: found[name] for name in ("submission", "path", "disposition")}
-        return cls(found["code"], found["reason"], **about)
+        verdict: Literal["failed", "not-proven"] = "not-proven" if found["code"] == "interrupted" else "failed"
+        return cls(found["code"], found["reason"], verdict, next_step=found.get("next_step"), **about)
+
+
+class DamageWarning(UserWarning):
+    """A task was left out, because its files or its records are damaged."""
 
 
 class AttestryError(Exception):
@@ -67,7 +74,9 @@ class NotVerified(AttestryError):
     def __str__(self) -> str:
         first = "; ".join(f"{it.code}: {it.reason}" for it in self.findings[:3])
         more = len(self.findings) - 3
-        return f"{first}; and {more} more" if more > 0 else first
+        text = f"{first}; and {more} more" if more > 0 else first
+        next_step = self.findings[0].next_step if self.findings else None
+        return f"{text}. Next step: {next_step}" if next_step else text
 
 
 class NotProven(NotVerified):
@@ -91,7 +100,7 @@ def refusal(report: dict[str, Any]) -> NotVerified:
 def _findings(report: dict[str, Any]) -> Iterator[Finding]:
     for release in report["releases"]:
         yield from map(Finding.of_release, release["findings"])
-        if release["verdict"] == "not-proven":
+        if release["verdict"] == "not-proven" and "interrupted" not in release["finding_counts"]:
             reason = f"members are not shown to be usable as of size {release['status']['as_of']}"
             yield Finding("not-proven", reason, "not-proven", path=release["directory"])
     for pack in report["packs"]:

@@ -86,6 +86,12 @@ class Download(TypedDict):
     bytes: int
     unavailable: list[str]
     """The first thousand members that are on disk but must not be used."""
+    files_received: int
+    """The number of files that the service sent to this call."""
+    repaired: list[str]
+    """The members that were damaged or missing."""
+    saved: list[str]
+    """Where this call moved the edited, damaged and extra files that it found in the release."""
 
 
 class Sync(TypedDict):
@@ -115,6 +121,12 @@ class Purge(TypedDict):
     """Those that were kept because of a legal hold."""
     run_files: list[str]
     """The files and folders of evaluation runs that this call deleted or rewrote."""
+    intact: bool
+    """Whether the rest of the release verifies."""
+    copies: list[str]
+    """Files in or beside the release that may still have recalled work."""
+    saved: list[str]
+    """Where this call moved your own and your edited files that were in its way."""
     confirmed: list[dict[str, Any]]
     """The confirmations that were signed."""
 

@@ -20,7 +20,7 @@ use pyo3::{create_exception, exceptions::PyException, prelude::*};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::interrupt::interruptible;
+use crate::interrupt::{STACK_BYTES, interruptible};
 
 create_exception!(
     _native,
@@ -39,17 +39,25 @@ fn run(
     stack_level: u8,
     work: impl AsyncFnOnce(&Progress) -> Result<Value, Error> + Send + 'static,
 ) -> PyResult<String> {
-    let (sender, warnings) = mpsc::channel();
-    let progress = Progress::new(move |event| {
-        if let Event::Warning(warning) = event {
-            drop(sender.send(warning.to_string()));
-        }
+    let ((sender, warnings), (wait_sender, waits)) = (mpsc::channel(), mpsc::channel());
+    let progress = Progress::new(move |event| match event {
+        Event::Warning(warning) => drop(sender.send(warning.to_string())),
+        Event::Waiting(report) => drop(wait_sender.send(report.to_owned())),
+        _ => {}
     });
     let shared = progress.clone();
-    // Dropping the runtime closes the connections, and so ends any transfer.
-    let work =
-        move || tokio::runtime::Runtime::new().map_err(Failure::service)?.block_on(work(&shared));
-    let result = interruptible(py, work, || progress.cancel())?;
+    // Each call has its own threads, because a forked child inherits a global pool without them. Dropping the runtime
+    // closes the connections, and so ends any transfer.
+    let work = move || {
+        let pool = rayon::ThreadPoolBuilder::new()
+            .stack_size(STACK_BYTES)
+            .build()
+            .map_err(Failure::service)?;
+        pool.install(move || {
+            tokio::runtime::Runtime::new().map_err(Failure::service)?.block_on(work(&shared))
+        })
+    };
+    let result = interruptible(py, work, || waits.try_recv().ok(), || progress.cancel())?;
     for warning in warnings.try_iter() {
         py.import("warnings")?.call_method1("warn", (warning, py.None(), stack_level))?;
     }

@@ -8,13 +8,14 @@
 #[cfg(feature = "client")]
 mod client;
 mod interrupt;
+mod reading;
 mod scoring;
 
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use attestry_verify::release::{self, PairsError};
+use attestry_verify::release;
 use attestry_verify::{Arguments, run_showing, run_strictly};
 use pyo3::exceptions::{PyRuntimeError, PyValueError};
 use pyo3::prelude::*;
@@ -24,7 +25,10 @@ use self::interrupt::interruptible;
 #[pymodule]
 mod _native {
     #[pymodule_export]
-    use super::{Pairs, open_pairs, verify};
+    use super::verify;
+
+    #[pymodule_export]
+    use super::reading::{Index, Pairs, open_index, open_pairs};
 
     #[pymodule_export]
     use super::scoring::{release_statement, rubric, unavailable};
@@ -59,59 +63,8 @@ fn verify(
             run_showing(&arguments, &shared)
         }
     };
-    let report = interruptible(py, work, || progress.cancel())?;
+    let report = interruptible(py, work, || progress.take_wait_report(), || progress.cancel())?;
     report.map(|report| report.to_json()).map_err(unusable)
-}
-
-/// Members of a release, or the report that says why there are none.
-#[derive(IntoPyObject)]
-enum Opened {
-    Pairs(Pairs),
-    Refused(String),
-}
-
-#[pyfunction]
-#[pyo3(signature = (path, trust, *, status=None, jobs=None, strict=false))]
-fn open_pairs(
-    py: Python<'_>,
-    path: PathBuf,
-    trust: PathBuf,
-    status: Option<PathBuf>,
-    jobs: Option<NonZeroUsize>,
-    strict: bool,
-) -> PyResult<Opened> {
-    let open = move || match strict {
-        true => release::Pairs::open_strictly(&path, &trust, status.as_deref(), jobs),
-        false => release::Pairs::open(&path, &trust, status.as_deref(), jobs),
-    };
-    // Opening only reads the statements and lists.
-    match interruptible(py, open, || ())? {
-        Ok(pairs) => Ok(Opened::Pairs(Pairs(Box::new(pairs)))),
-        Err(PairsError::NotVerified(report)) => Ok(Opened::Refused(report.to_json())),
-        Err(PairsError::Input(error)) => Err(unusable(error)),
-    }
-}
-
-/// Members of a release, in order.
-#[pyclass]
-struct Pairs(Box<release::Pairs>);
-
-#[pymethods]
-impl Pairs {
-    /// What the service stated about the release.
-    fn release(&self) -> PyResult<String> {
-        to_json(self.0.release())
-    }
-
-    /// The litter that was seen so far.
-    fn ignored(&self) -> Vec<String> {
-        self.0.ignored()
-    }
-
-    /// Some more members with what is wrong with others, and their tasks; `None` at the end.
-    fn read(&mut self, py: Python<'_>) -> PyResult<Option<String>> {
-        py.detach(|| self.0.read_with_tasks()).as_ref().map(to_json).transpose()
-    }
 }
 
 fn to_json(value: &impl serde::Serialize) -> PyResult<String> {

@@ -98,7 +98,7 @@ def test_the_examples_run_from_invitation_to_purge(admin: attestry.Client, capfd
     with pytest.raises(attestry.MembersUnavailable):
         lab.download("main", "1.0", "release")
     assert lab.download("main", "1.0", "release", skip_unavailable=True)["unavailable"] == [submission]
-    Path("copy/submissions/extra.txt").write_text("Not released.")
+    Path("copy/extra.txt").write_text("Not released.")
     with pytest.raises(attestry.NotVerified) as damaged:
         lab.download("main", "1.0", "copy", skip_unavailable=True)
     assert not isinstance(damaged.value, attestry.MembersUnavailable)

@@ -29,7 +29,8 @@ def test_a_submission_with_anything_wrong_is_left_out_and_said(held: Path, mail:
     (held / "release/notes.txt").touch()
     (held / "release/submissions/other").mkdir()
     pairs = attestry.pairs("release", "log.policy", jobs=1)
-    assert submission not in [pair["submission"] for pair in pairs]
+    with pytest.warns(attestry.DamageWarning, match=submission):
+        assert submission not in [pair["submission"] for pair in pairs]
     found = {(finding.code, finding.submission) for finding in pairs.findings}
     assert found == {("file-changed", submission), ("file-extra", None)}
     assert len(pairs.findings) == 3
@@ -51,7 +52,8 @@ def test_a_folder_that_leads_elsewhere_is_not_handed_over(held: Path, mail: Path
     folder.rename(held / "elsewhere")
     folder.symlink_to(held / "elsewhere")
     pairs = attestry.pairs("release", "log.policy")
-    assert len(list(pairs)) == 1
+    with pytest.warns(attestry.DamageWarning, match="symbolic link"):
+        assert len(list(pairs)) == 1
     assert [finding.code for finding in pairs.findings] == ["symbolic-link"]
 
 

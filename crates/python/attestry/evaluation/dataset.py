@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
-from .. import Client, NotVerified, Pair, ReleaseStatement, UnusableInput, _native, pairs
+from .. import Client, Pair, ReleaseStatement, UnusableInput, _native, pairs
 from .folder import RunFolder
 from .records import TaskInfo
 from .results import Result, read_results
@@ -17,7 +17,7 @@ REFRESH = "Once a suspension has ended, run `attestry release export` again to c
 def default_trust() -> Path:
     """The trust policy that enrolling wrote next to the key."""
     if key := os.environ.get("ATTESTRY_KEY"):
-        return Path(f"{key}.log")
+        return Path(f"{key}.log").expanduser()
     if login := _native.saved_login():
         return Path(f"{login[1]}.log")
     raise UnusableInput("set ATTESTRY_SERVER and ATTESTRY_KEY, or run: attestry login")
@@ -31,14 +31,13 @@ class Dataset:
 
 
 def load(release: Path, trust: Path, state: Path) -> Dataset:
-    """Skips suspended and recalled tasks. Any other finding raises `NotVerified`."""
-    members = pairs(release.absolute(), trust, status=state)
+    """Skips suspended and recalled tasks. A damaged one raises `NotVerified`."""
+    members = pairs(release.expanduser().absolute(), trust, status=state, on_damage="raise")
     if (purpose := members.release["purpose"]) != "evaluation":
         raise UnusableInput(f"{release} is released for {purpose}, not for evaluation")
     tasks = {pair["task_id"]: _task(pair) for pair in members}
-    if damage := [finding for finding in members.findings if not finding.is_unavailable]:
-        raise NotVerified(damage, {"verdict": "failed"})
-    suspended = {it.submission for it in members.findings if it.submission and it.disposition != "recalled"}
+    unavailable = [finding for finding in members.findings if finding.is_unavailable]
+    suspended = {it.submission for it in unavailable if it.submission and it.disposition != "recalled"}
     return Dataset(members.release, tasks, suspended)
 
 

@@ -39,7 +39,7 @@ def evaluate(
         options["model_roles"] = {**options.get("model_roles", {}), ROLE: judge}
     arguments = {"release": str(release), "run": run, "out": str(out), "trust": str(trust) if trust else None}
     options["task_args"] = {**arguments, "judge": judge is not False, **options.get("task_args", {})}
-    logs = inspect_ai.eval(task.release, model=model, **{"log_dir": str(Path(out, run)), **options})
+    logs = inspect_ai.eval(task.release, model=model, **{"log_dir": str(Path(out, run).expanduser()), **options})
     if not logs:
         raise AttestryError(f"the run {run} was interrupted. Repeat it to resume")
     for log in logs:

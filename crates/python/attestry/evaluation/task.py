@@ -54,14 +54,15 @@ def release(
     budget = Budget.of(judge_characters, judge_images)
     if results_format not in (1, 2):
         raise UnusableInput("results_format must be 1 or 2")
-    policy = Path(trust) if trust else default_trust()
+    policy = Path(trust).expanduser() if trust else default_trust()
     client = Client(trust=policy, passphrase_file=passphrase_file)
     logs = os.environ.get("INSPECT_LOG_DIR", "logs")
     # Inspect parses `-T run=7` as a number.
-    parent = Path(str(out or ("logs" if "://" in logs else logs)))
-    lifecycle = Lifecycle(client, Path(str(release)), policy, parent, None if run is None else str(run), judge)
+    parent = Path(str(out or ("logs" if "://" in logs else logs))).expanduser()
+    directory = Path(str(release)).expanduser()
+    lifecycle = Lifecycle(client, directory, policy, parent, None if run is None else str(run), judge)
     lifecycle.budget, lifecycle.results_format = budget, 1 if results_format == 1 else 2
-    lifecycle.passphrase_file = Path(passphrase_file).absolute() if passphrase_file else None
+    lifecycle.passphrase_file = Path(passphrase_file).expanduser().absolute() if passphrase_file else None
     folder, stated = str(lifecycle.run.path), lifecycle.dataset.release
     samples = [_sample(info) for info in lifecycle.dataset.tasks.values()]
     return Task(
