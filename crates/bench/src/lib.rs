@@ -13,6 +13,7 @@ mod corpus;
 mod declaration;
 mod drafts;
 mod erase;
+mod exports;
 mod fill;
 mod intake;
 mod latency;
@@ -81,6 +82,8 @@ pub enum Command {
     Erase(erase::Arguments),
     /// Verify a release on disk, compared with `sha256sum` on the same files.
     Release(release::Arguments),
+    /// Export a release into one directory from several processes at once, compared with one export.
+    Exports(exports::Arguments),
     /// Verify transparent statements offline, on every core.
     Verify(verify::Arguments),
 }
@@ -105,6 +108,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Takedown(arguments) => takedown::run(&arguments, output),
         Command::Erase(arguments) => erase::run(&arguments, output),
         Command::Release(arguments) => release::run(&arguments, output),
+        Command::Exports(arguments) => exports::run(&arguments, output),
         Command::Verify(arguments) => verify::run(&arguments, output),
     }
 }

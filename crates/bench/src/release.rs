@@ -31,6 +31,9 @@ pub struct Arguments {
     /// Number of interleaved rounds. The median is reported.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..))]
     rounds: u32,
+    /// Write the release and its trust policy into this new folder, and keep them.
+    #[arg(long, value_name = "DIR")]
+    keep: Option<std::path::PathBuf>,
 }
 
 /// The results.
@@ -54,7 +57,8 @@ struct Report {
 /// A directory that cannot be written, or a release that does not verify.
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let folder = tempfile::tempdir().map_err(Failure::service)?;
-    let (trust, release) = (folder.path().join("trust.policy"), folder.path().join("release"));
+    let folder = arguments.keep.as_deref().unwrap_or(folder.path());
+    let (trust, release) = (folder.join("trust.policy"), folder.join("release"));
     let shape = arguments.shape;
     synthetic::write(shape, &release, &trust).map_err(Failure::service)?;
     let program = std::env::current_exe().map_err(Failure::service)?;
