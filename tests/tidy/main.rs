@@ -313,8 +313,8 @@ fn the_text_rules_can_fail() {
 }
 
 /// Guides to the command line and the libraries, which have no page to show.
-const TERMINAL_GUIDES: [&str; 5] =
-    ["ANONYMIZE.md", "EVALUATION.md", "PORTAL.md", "SCORING.md", "WALKTHROUGH.md"];
+const TERMINAL_GUIDES: [&str; 6] =
+    ["ANONYMIZE.md", "CLUSTER.md", "EVALUATION.md", "PORTAL.md", "SCORING.md", "WALKTHROUGH.md"];
 
 /// Guides without a picture of their pages, and pictures that no guide shows or no journey takes.
 fn stray_pictures(sources: &[Source], pictures: &[String]) -> Vec<Violation> {
