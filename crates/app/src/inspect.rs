@@ -78,7 +78,7 @@ impl Stores {
             ),
             Dependency::Guard => (
                 self.guard().await,
-                "Check --guard, and its disk or the AWS_* variables; see docs/operations/BACKUP.md.",
+                "Check --guard, and its disk or the AWS_* variables. After a restore, check that --data names the restored directory; see docs/operations/BACKUP.md.",
             ),
             Dependency::Vault => {
                 (self.vault().await, "Check --vault, and its disk or the AWS_* variables.")

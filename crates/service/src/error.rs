@@ -445,7 +445,7 @@ pub enum ServiceError {
     /// The person has a key in this program.
     #[error(
         "this person already has an active key in the program {program:?}; rotate that key \
-         instead of sending another invitation, or revoke it before a lost key is replaced"
+         instead of sending another invitation, or revoke it before a lost or suspended key is replaced"
     )]
     HasKey {
         /// Which program.
