@@ -20,6 +20,7 @@ mod flags;
 mod format;
 mod fsck;
 mod help;
+mod home;
 mod invite;
 mod key;
 mod key_changes;

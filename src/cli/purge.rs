@@ -19,10 +19,10 @@ use super::{
 #[derive(clap::Args)]
 pub struct Arguments {
     /// Directory that `attestry release export` wrote the release to.
-    #[arg(value_name = "DIR")]
+    #[arg(value_name = "DIR", value_parser = crate::cli::home::expanded())]
     directory: PathBuf,
     /// State file from `attestry sync`, which is updated. Without it, the whole log is read.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", value_parser = crate::cli::home::expanded())]
     state: Option<PathBuf>,
     /// Folder of evaluation runs to remove the recalled tasks' content from; may be repeated. Scores stay.
     #[arg(long, value_name = "DIR")]

@@ -19,7 +19,7 @@ use super::{
 #[derive(clap::Args)]
 pub struct Arguments {
     /// State file. It is created on the first run and updated on later ones.
-    #[arg(long, value_name = "FILE", required_unless_present = "export")]
+    #[arg(long, value_name = "FILE", required_unless_present = "export", value_parser = crate::cli::home::expanded())]
     state: Option<PathBuf>,
     /// Write all of the log's entries to a new file, for an outside party's `verify --status`. It
     /// has hashes, key IDs, times and public statuses, but no content or names.

@@ -53,6 +53,23 @@ async fn taken(server: &Server, path: &str) -> BTreeMap<String, Vec<u8>> {
 }
 
 #[tokio::test]
+async fn a_repair_gets_only_the_usable_members_that_it_names() {
+    let (scene, _, works) = released(Server::start().await).await;
+    let (server, ids) = (&scene.server, works.each_ref().map(|work| work.id));
+    let repair = format!("{}?after={}&again=", link(server, &scene.consumer).await, Uuid::max());
+    let sent = async |again: String| {
+        let files = taken(server, &format!("{repair}{again}")).await;
+        ids.map(|id| files.keys().any(|name| name.starts_with(&format!("submissions/{id}"))))
+    };
+    assert_eq!(sent(format!("{},{}", ids[1], Uuid::nil())).await, [false, true]);
+    scene.withdraw(&works[1], attestry_proof::payload::withdrawal::Scope::Everything).await;
+    assert_eq!(sent(format!("{},{}", ids[1], ids[0])).await, [true, false]);
+    for again in ["1".to_owned(), vec![ids[0].to_string(); 151].join(",")] {
+        server.get(format!("{repair}{again}")).send().await.refused(MALFORMED);
+    }
+}
+
+#[tokio::test]
 async fn whoever_has_a_link_takes_the_release_along_and_that_is_logged() {
     let (scene, _, works) = released(Server::start().await).await;
     let (server, consumer) = (&scene.server, &scene.consumer);

@@ -511,6 +511,50 @@ fn nothing_is_signed_while_stray_files_have_recalled_work() {
         "purge-confirmed"
     );
     assert!(at("notes.txt").exists() && !scene.path("release.saved").exists());
+    assert!(!names(&taken.directory).iter().any(|it| it.contains(".#")));
+}
+
+#[test]
+fn own_files_and_copies_are_found_even_if_the_lists_are_lost() {
+    let taken = Taken::new();
+    let (scene, gone) = (&taken.released.scene, &taken.released.ids[1]);
+    let whole = copied(&taken.directory, &scene.path("whole"));
+    let own = |name: &str| taken.directory.join(format!("submissions/{gone}/{name}"));
+    for (lost, is_exported) in [(1, false), (1, true), (2, false)] {
+        let (original, copy) = (own("deliverable/work/large.bin"), taken.directory.join("copy"));
+        let mut packed = fs::File::create(copy.with_extension("gz")).unwrap();
+        let mut packed = flate2::write::GzEncoder::new(&mut packed, flate2::Compression::none());
+        std::io::copy(&mut fs::File::open(&original).unwrap(), &mut packed).unwrap();
+        packed.finish().unwrap();
+        fs::copy(&original, copy).unwrap();
+        // The checksums still identify a file that is no longer in its place.
+        if lost == 1 {
+            fs::remove_file(original).unwrap();
+        }
+        let notes = ["#notes#", "deliverable/notes.txt"];
+        notes.iter().for_each(|name| fs::write(own(name), name).unwrap());
+        for name in &["openings.jsonl", "SHA256SUMS"][..lost] {
+            fs::remove_file(taken.directory.join(name)).unwrap();
+        }
+        if is_exported {
+            taken.released.export("1.0", "release");
+        }
+        let run = taken.purge(&ALL_GONE).exits(REFUSED);
+        assert!(!own("").exists() && run.stdout.contains("release/copy"), "{}", run.stdout);
+        let error = run.json()["error"].as_str().unwrap().to_owned();
+        assert_eq!(error.matches("release/copy").count(), 2, "{error}");
+        // The other member has a file of its own with the same content.
+        assert!(lost == 2 || !error.contains(&taken.released.ids[0]), "{error}");
+        let saved = names(&scene.path("release.saved"));
+        let kept = notes.map(|name| saved.iter().any(|it| it.ends_with(name)));
+        // With no record of the released files left, it says that it cannot tell them apart.
+        assert_eq!((kept, run.stderr.contains("is lost")), ([true, lost == 1], lost == 2));
+        // Deleting the saved files does not make it forget the copy.
+        fs::remove_dir_all(scene.path("release.saved")).unwrap();
+        assert!(taken.purge(&ALL_GONE).exits(REFUSED).stdout.contains("release/copy"));
+        fs::remove_dir_all(&taken.directory).unwrap();
+        copied(&whole, &taken.directory);
+    }
 }
 
 /// Wherever it is killed, the other member stays whole and the next run ends it.

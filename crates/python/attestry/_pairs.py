@@ -29,7 +29,8 @@ def pairs(
     Raises `NotVerified` if the release itself does not verify, and in the middle if its lists break off. A damaged task
     is left out with a `DamageWarning`, or raises if `on_damage` is `"raise"`. A file that is not part of the release is
     never yielded, and costs no task unless `strict` is set. `status` is as for `verify_dir`: tasks that were suspended
-    or recalled by then are left out without a warning. `Pairs.findings` lists all of these.
+    or recalled are left out without a warning, even if a `sync` learns of that during the iteration.
+    `Pairs.findings` lists all of these.
     """
     return Pairs(Source.of(path, trust, status, jobs, strict, on_damage))
 
@@ -71,6 +72,11 @@ class Pairs(Iterator[Pair]):
         return self
 
     def __next__(self) -> Pair:
+        # The tasks that were read ahead may have been recalled or purged since.
+        if self._ready and self._native and not self._native.is_current():
+            self._ready.clear()
+            self._is_cut_short = False
+            self._open(self._last)
         while not self._ready:
             if self._is_cut_short:
                 raise not_verified(self.findings)

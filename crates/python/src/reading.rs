@@ -67,6 +67,10 @@ impl Pairs {
         to_json(self.0.release())
     }
 
+    fn is_current(&self, py: Python<'_>) -> bool {
+        py.detach(|| self.0.is_current())
+    }
+
     /// The litter that was seen so far.
     fn ignored(&self) -> Vec<String> {
         self.0.ignored()
@@ -100,7 +104,7 @@ impl Index {
     }
 
     fn is_current(&self, py: Python<'_>) -> bool {
-        py.detach(|| self.0.is_current())
+        py.detach(|| self.0.pairs().is_current())
     }
 
     /// The member and its task, unless it is damaged, and its findings.

@@ -140,12 +140,12 @@ def test_ranks_share_a_download_and_every_reader_learns_of_a_recall(lab):
     dataset = attestry.Dataset("release", "lab.pem.log", status="log.state")
     first, second, third = ids(dataset)
     pickled, unread = pickle.dumps(dataset), attestry.pairs("release", "lab.pem.log")
-    epoch = iter(dataset)
-    next(epoch)
+    epoch, begun = iter(dataset), attestry.pairs("release", "lab.pem.log", status="log.state")
+    assert next(epoch) == next(begun)
     command("withdraw", second, "--yes", "--key", "ana.pem")
     wait_until(lambda: lab.sync("log.state")["recalled"] == [second])
     # An epoch that has begun loses no other task, and the next one has each task once.
-    assert ids(epoch) == [third]
+    assert ids(epoch) == ids(begun) == [third]
     assert in_children("fork", by_index, dataset, 3, count=1) == [[first, third, third]]
     assert len(dataset) == 2 and by_index(dataset, 2) == [first, third]
     with pytest.raises(IndexError):

@@ -145,6 +145,8 @@ pub enum Warning {
     FilesSaved(Vec<PathBuf>),
     /// These files in or beside a release are copies of purged work, or were in its folders.
     StrayCopies(Vec<PathBuf>),
+    /// Nothing lists this recalled member's files, so the user's own among them cannot be told apart.
+    FileListLost(Uuid),
     /// The rest of this release does not verify after a purge.
     ReleaseDamaged(PathBuf),
 }
@@ -202,7 +204,8 @@ impl fmt::Display for Warning {
             Self::CopiesInRuns(paths) => write!(f, "recalled work is still in {paths:?}; pass run folders with --runs, and purge other releases by themselves"),
             Self::InspectCaches(paths) => write!(f, "Inspect's own folders may still have text of the recalled work: {paths:?}; delete them unless a legal hold applies"),
             Self::FilesSaved(paths) => write!(f, "edited, damaged or extra files were moved out of the release, and are kept as {}", some_paths(paths)),
-            Self::StrayCopies(paths) => write!(f, "recalled work may still be in {}; delete each file that has any, and move the others elsewhere", some_paths(paths)),
+            Self::StrayCopies(paths) => write!(f, "recalled work may still be in {}; delete each file that has any, and move the others elsewhere, but leave the files of suspended or held work as they are", some_paths(paths)),
+            Self::FileListLost(id) => write!(f, "the list of files of {id} is lost, so everything in its request and deliverable folders is deleted as recalled work; look for copies yourself, because the search may miss them"),
             Self::ReleaseDamaged(path) => write!(f, "the rest of {} does not verify; `attestry verify` lists the findings, and exporting again repairs damage", path.display()),
             Self::NoPrompt => f.write_str("the task has no prompt; put the instructions into a text file, and name it with --prompt"),
             Self::LinksRemoved(count) => write!(

@@ -19,7 +19,7 @@ pub struct Arguments {
     #[arg(id = "release-version", value_name = "VERSION")]
     version: String,
     /// Destination: a new directory, or a copy of this release to resume, update or repair.
-    #[arg(value_name = "DIR")]
+    #[arg(value_name = "DIR", value_parser = crate::cli::home::expanded())]
     directory: PathBuf,
     /// Succeed if the release is intact, even though members are suspended or recalled. tasks.jsonl leaves them out.
     #[arg(long)]
@@ -34,12 +34,15 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         let client = caller.connect().await?;
         Ok(download(&client, program, version, directory, &show_progress(output)).await?)
     })?;
-    let code = report_download(&downloaded, output);
-    Ok(if *skip_unavailable && downloaded.intact { ExitCode::SUCCESS } else { code })
+    Ok(report_download(&downloaded, *skip_unavailable, output))
 }
 
 /// Prints the verifier's report on a download.
-pub(super) fn report_download(downloaded: &Downloaded, output: &Output) -> ExitCode {
+pub(super) fn report_download(
+    downloaded: &Downloaded,
+    skip_unavailable: bool,
+    output: &Output,
+) -> ExitCode {
     output.line(downloaded.report.to_text(output.has_color()).trim_end());
     if !downloaded.repaired.is_empty() && downloaded.intact {
         output.line(format_args!(
@@ -58,5 +61,9 @@ pub(super) fn report_download(downloaded: &Downloaded, output: &Output) -> ExitC
         ));
     }
     output.json(downloaded);
-    ExitCode::from(downloaded.report.exit_code())
+    if skip_unavailable && downloaded.intact {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::from(downloaded.report.exit_code())
+    }
 }

@@ -38,11 +38,14 @@ pub struct FetchArguments {
     /// The link from `attestry release link`.
     link: String,
     /// Destination: a new directory, or a copy of this release to resume, update or repair.
-    #[arg(value_name = "DIR")]
+    #[arg(value_name = "DIR", value_parser = crate::cli::home::expanded())]
     directory: PathBuf,
     /// Trust policy of the log, used to verify the release.
     #[arg(long, value_name = "FILE")]
     trust: PathBuf,
+    /// Succeed if the release is intact, even though members are suspended or recalled. tasks.jsonl leaves them out.
+    #[arg(long)]
+    skip_unavailable: bool,
 }
 
 /// Reads a time such as 90s, 30m or 8h.
@@ -80,11 +83,11 @@ pub fn link(arguments: &LinkArguments, output: &Output) -> Result<ExitCode, Fail
 
 /// Takes a release along by a link, and verifies it.
 pub fn fetch(arguments: &FetchArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let FetchArguments { link, directory, trust } = arguments;
+    let FetchArguments { link, directory, trust, skip_unavailable } = arguments;
     let downloaded = block_on(async {
         Ok(download_link(link, trust, directory, &show_progress(output)).await?)
     })?;
-    Ok(report_download(&downloaded, output))
+    Ok(report_download(&downloaded, *skip_unavailable, output))
 }
 
 #[cfg(test)]

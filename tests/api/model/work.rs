@@ -388,7 +388,13 @@ impl World {
         let mut files = Default::default();
         if created.status != 409 {
             assert_eq!(created.status, 201, "{created:?}");
-            let download = server.get(format!("{path}/{version}/content")).by(&office.consumer);
+            // A repair that asks for every submission, of any program, must get exactly what a download gets.
+            let every =
+                Vec::from_iter(facts.submissions.iter().map(|it| it.work.id.to_string())).join(",");
+            let repair = format!("?after={}&again={every}", uuid::Uuid::max());
+            let query = if server.size().0 % 2 == 0 { "" } else { &repair };
+            let download =
+                server.get(format!("{path}/{version}/content{query}")).by(&office.consumer);
             files = files_of(&download.send().await.status(200).body);
             self.seen.insert("a release with members");
         }

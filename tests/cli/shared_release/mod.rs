@@ -137,6 +137,19 @@ fn ranks_that_start_together_share_one_download_and_one_record_of_use() {
     finish(cluster.command(&other)).exits(REFUSED);
 }
 
+#[test]
+fn a_slow_sync_does_not_replace_a_later_state() {
+    let cluster = Cluster::new();
+    let state = cluster.scene().path("log.state");
+    let read = || attestry_verify::follow::Follower::read(File::open(&state).unwrap()).unwrap();
+    crate::cli::purge::published(cluster.scene(), 0);
+    let earlier = read();
+    cluster.withdraw(0);
+    crate::cli::purge::published(cluster.scene(), 1);
+    attestry_sdk::sync::follow::save_state(&state, &earlier).unwrap();
+    assert!(read().size() > earlier.size());
+}
+
 fn first_line_of_progress(child: &mut Child) -> String {
     let mut line = String::new();
     BufReader::new(child.stderr.as_mut().unwrap()).read_line(&mut line).unwrap();
@@ -184,7 +197,9 @@ fn everyone_waits_for_a_live_writer_and_no_one_for_a_dead_one() {
 #[test]
 fn a_read_only_copy_is_verified_and_purged_of_nothing() {
     let cluster = Cluster::new();
-    cluster.export();
+    let mut export = cluster.command(&["release", "export", "pilot", "1.0", "~/release"]);
+    export.env("HOME", cluster.scene().path(""));
+    finish(export).exits(DONE);
     let (release, trust) = (cluster.scene().at("release"), cluster.scene().at("trust.policy"));
     for inner in
         [program(&["verify", &release, "--trust", &trust]), cluster.command(&["purge", &release])]

@@ -80,6 +80,8 @@ async function checkTasks(archive, members) {
   const name = "tasks.jsonl";
   const due = new Map(members);
   const places = (/** @type {ReleasedFile[]} */ files) => files.map(({ place }) => place);
+  // Lists hold paths, which may be in either Unicode form.
+  const comparable = (/** @type {unknown} */ value) => (Array.isArray(value) ? JSON.stringify(value).normalize() : JSON.stringify(value));
   let [uncompared, previous] = [0, ""];
   for await (const line of archive.lines(name)) {
     const row = jsonOf(line, name);
@@ -105,7 +107,7 @@ async function checkTasks(archive, members) {
       if (texts === null) uncompared++;
     }
     const isSame = textOf(line, name)?.startsWith('{"submission":"') && hasMembers(row, [...Object.keys(expected), ...skipped]) &&
-      Object.entries(expected).every(([column, value]) => JSON.stringify(row[column]) === JSON.stringify(value));
+      Object.entries(expected).every(([column, value]) => comparable(row[column]) === comparable(value));
     require(isSame, `${name} does not match the files and attestations of submission ${id}`);
   }
   require(due.size === 0, `${name} lacks the row of submission ${[...due.keys()][0]}`);

@@ -61,7 +61,7 @@ impl Record {
     }
 }
 
-pub(super) struct Lock {
+pub(crate) struct Lock {
     path: PathBuf,
     token: String,
     record: Arc<Mutex<Record>>,
@@ -71,42 +71,78 @@ pub(super) struct Lock {
     _heartbeat: Sender<()>,
 }
 
+/// A process that wants a lock.
+struct Contender {
+    path: PathBuf,
+    claim: PathBuf,
+    holder: Holder,
+    watch: LockWatch,
+    claim_watch: LockWatch,
+    has_waited: bool,
+}
+
+impl Contender {
+    fn new(path: PathBuf, command: &str) -> Self {
+        let claim = path.with_added_extension("claim");
+        let (token, description) = (Uuid::new_v4().to_string(), describe(command));
+        Self {
+            holder: Holder { token, description, ..Holder::default() },
+            watch: LockWatch::new(path.clone()),
+            claim_watch: LockWatch::new(claim.clone()),
+            path,
+            claim,
+            has_waited: false,
+        }
+    }
+
+    fn attempt(&mut self, progress: &Progress) -> io::Result<Option<Lock>> {
+        let record = match self.watch.poll() {
+            LockState::Free if self.path.symlink_metadata().is_ok_and(|it| !it.is_file()) => {
+                let path = self.path.display();
+                return Err(io::Error::other(format!("{path} is not a lock file; delete it")));
+            }
+            LockState::Free => Record::create(&self.path, &self.holder)?,
+            LockState::Held(other) => {
+                self.has_waited = true;
+                self.watch.report(&other).iter().for_each(|it| progress.emit(Event::Waiting(it)));
+                None
+            }
+            LockState::Abandoned(dead) => {
+                if matches!(self.claim_watch.poll(), LockState::Abandoned(_)) {
+                    super::remove_all(&self.claim)?;
+                }
+                take_over(&self.path, &self.claim, &dead, &self.holder)?
+            }
+        };
+        record.map(|record| Lock::start(self.path.clone(), record, self.has_waited)).transpose()
+    }
+}
+
 impl Lock {
+    /// Locks a release's directory.
     pub(super) async fn acquire(
         directory: &Path,
         command: &str,
         progress: &Progress,
     ) -> io::Result<Self> {
-        let (path, claim) = (directory.join(LOCK), directory.join(format!("{LOCK}.claim")));
-        let holder = Holder {
-            token: Uuid::new_v4().to_string(),
-            description: describe(command),
-            ..Holder::default()
-        };
-        let (mut watch, mut claim_watch) =
-            (LockWatch::new(path.clone()), LockWatch::new(claim.clone()));
-        let mut has_waited = false;
+        let mut contender = Contender::new(directory.join(LOCK), command);
         loop {
-            let record = match watch.poll() {
-                LockState::Free if path.symlink_metadata().is_ok_and(|it| !it.is_file()) => {
-                    return Err(io::Error::other(format!("{LOCK} is not a lock file; delete it")));
-                }
-                LockState::Free => Record::create(&path, &holder)?,
-                LockState::Held(other) => {
-                    has_waited = true;
-                    watch.report(&other).iter().for_each(|it| progress.emit(Event::Waiting(it)));
-                    None
-                }
-                LockState::Abandoned(dead) => {
-                    if matches!(claim_watch.poll(), LockState::Abandoned(_)) {
-                        super::remove_all(&claim)?;
-                    }
-                    take_over(&path, &claim, &dead, &holder)?
-                }
-            };
-            match record {
-                Some(record) => return Self::start(path, record, has_waited),
+            match contender.attempt(progress)? {
+                Some(lock) => return Ok(lock),
                 None => tokio::time::sleep(POLL_INTERVAL).await,
+            }
+        }
+    }
+
+    /// Locks a file for the moment that it takes to replace it.
+    pub(crate) fn of_file(file: &Path) -> io::Result<Self> {
+        let mut name = std::ffi::OsString::from(format!("{LOCK}."));
+        name.push(file.file_name().unwrap_or_default());
+        let mut contender = Contender::new(file.with_file_name(name), "sync");
+        loop {
+            match contender.attempt(&Progress::default())? {
+                Some(lock) => return Ok(lock),
+                None => thread::sleep(POLL_INTERVAL),
             }
         }
     }

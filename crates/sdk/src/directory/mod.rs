@@ -4,7 +4,7 @@
 
 pub(crate) mod identity;
 pub(crate) mod lists;
-mod lock;
+pub(crate) mod lock;
 pub(crate) mod saved;
 
 use std::{

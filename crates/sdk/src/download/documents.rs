@@ -1,7 +1,7 @@
 //! Generates a release's data card, metadata and checksums.
 
 use std::{
-    collections::HashMap,
+    collections::{HashMap, HashSet},
     fs::{self, File},
     io::{self, BufWriter, Write as _},
     path::Path,
@@ -21,12 +21,12 @@ use attestry_proof::{
 };
 use attestry_verify::release::{
     ATTESTATIONS, CHECKPOINT, EvaluationSet, FILE_LIST, GIT_ATTRIBUTES, GIT_ATTRIBUTES_TEXT,
-    MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, StatedFacts, Statements, TASKS, TaskOrder,
-    front_matter, is_litter, place_in, read_whole,
+    MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS, StatedFacts, Statements, TASKS,
+    TaskOrder, front_matter, is_litter, place_in, read_whole,
 };
 use uuid::Uuid;
 
-use super::task_order;
+use super::{publish::checksums_of, task_order};
 use crate::{directory::remove_all, scan::files::sha256_of};
 
 const README: &str = "README.md";
@@ -77,9 +77,11 @@ pub(super) fn generate(format: FormatVersion, directory: &Path, out: &Path) -> i
     let files = (!is_plain).then(|| recreate(&out.join(FILE_LIST)));
     let mut files = files.transpose()?.map(BufWriter::new);
     let (mut line, mut order) = (Vec::new(), TaskOrder::for_format(format));
+    let mut listed = HashSet::new();
     while openings.read(&mut line)? {
         let member = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
         card.add_files(&member);
+        listed.insert(member.submission);
         for manifest in [&member.request, &member.deliverable] {
             for (file, path) in
                 manifest.files().iter().zip(paths(directory, member.submission, manifest))
@@ -102,6 +104,11 @@ pub(super) fn generate(format: FormatVersion, directory: &Path, out: &Path) -> i
         order.add(&row, &task);
         tasks.write_all(&task)?;
         files.iter_mut().try_for_each(|files| list_files(directory, &member, files))?;
+    }
+    // For a suspended or recalled member whose list is lost, these lines are the only record of its files.
+    let is_unlisted = |id: Uuid| !listed.contains(&id) && has(&format!("{SUBMISSIONS}/{id}"));
+    for (hash, path) in checksums_of(directory, is_unlisted).into_values().flatten() {
+        writeln!(sums, "{hash}  {path}")?;
     }
     tasks.flush()?;
     task_order::apply(order, &out.join(TASKS))?;

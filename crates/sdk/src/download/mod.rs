@@ -90,8 +90,12 @@ pub async fn download(
             Ok(release)
         })
         .await?;
-    let transfer =
-        Transfer { client, access: Access::Key(release), progress, files_received: Arc::default() };
+    let transfer = Transfer {
+        client,
+        access: Access::Key(&release),
+        progress,
+        files_received: Arc::default(),
+    };
     download_and_repair(&transfer, directory, client.pin()?.path()).await
 }
 

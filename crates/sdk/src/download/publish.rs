@@ -1,10 +1,10 @@
 //! Puts a release's generated documents in place, and tells them from the user's edits by their checksums.
 
 use std::{
-    collections::{BTreeSet, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     fs::{self, File},
     io::{self, BufRead as _, BufReader, BufWriter, Read as _, Write as _},
-    path::Path,
+    path::{Component, Path},
     time::SystemTime,
 };
 
@@ -13,6 +13,7 @@ use attestry_proof::{format::FormatVersion, hash::Hash};
 use attestry_verify::release::{
     ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS, STATEMENTS, SUBMISSIONS,
 };
+use uuid::Uuid;
 
 use super::documents::{LISTED, SUMS, generate, hash_of, names};
 use crate::{
@@ -57,30 +58,53 @@ pub(crate) fn publish(writer: &Writer) -> io::Result<()> {
     Ok(())
 }
 
+/// The hash and the path in each line of the checksums. Both are empty for a malformed line.
+fn checksums(directory: &Path) -> impl Iterator<Item = (String, String)> + use<> {
+    let path = directory.join(SUMS);
+    let mut file = path.is_file().then(|| File::open(&path).ok()).flatten().map(BufReader::new);
+    std::iter::from_fn(move || {
+        let mut line = Vec::new();
+        file.as_mut()?
+            .take(SUMS_LINE_BYTES_MAX)
+            .read_until(b'\n', &mut line)
+            .ok()
+            .filter(|read| *read > 0)?;
+        if !line.ends_with(b"\n") {
+            file = None;
+        }
+        let text = String::from_utf8_lossy(&line);
+        let (hash, name) = text.trim_end_matches(['\r', '\n']).split_once("  ").unwrap_or_default();
+        Some((hash.to_owned(), name.to_owned()))
+    })
+}
+
+/// The hashes and paths that the checksums have for the `wanted` members. Nothing verifies them.
+pub(crate) fn checksums_of(
+    directory: &Path,
+    wanted: impl Fn(Uuid) -> bool,
+) -> BTreeMap<Uuid, Vec<(String, String)>> {
+    let mut found = BTreeMap::<_, Vec<_>>::new();
+    for (hash, name) in checksums(directory) {
+        let is_plain = Path::new(&name).components().all(|it| matches!(it, Component::Normal(_)));
+        let id =
+            name.strip_prefix(SUBMISSIONS).and_then(|rest| rest.split('/').nth(1)?.parse().ok());
+        if let Some(id) = id.filter(|id| is_plain && wanted(*id)) {
+            found.entry(id).or_default().push((hash, name));
+        }
+    }
+    found
+}
+
 /// The documents that differ from their checksums, and the checksums themselves if they list a file of the user's.
 fn edited(directory: &Path) -> Vec<&'static str> {
-    let (mut recorded, mut is_foreign) = (HashMap::new(), false);
-    let path = directory.join(SUMS);
-    if let Some(file) = path.is_file().then(|| File::open(&path).ok()).flatten() {
-        let (mut file, mut line) = (BufReader::new(file), Vec::new());
-        while !is_foreign
-            && file
-                .by_ref()
-                .take(SUMS_LINE_BYTES_MAX)
-                .read_until(b'\n', &mut line)
-                .is_ok_and(|read| read > 0)
-        {
-            let text = String::from_utf8_lossy(&line);
-            let (hash, name) = text.trim_end().split_once("  ").unwrap_or_default();
+    let (mut recorded, mut is_foreign, path) = (HashMap::new(), false, directory.join(SUMS));
+    for (hash, name) in checksums(directory) {
+        if let Some(name) = LISTED.into_iter().find(|it| *it == name) {
+            recorded.insert(name, Hash::from_hex(&hash));
+        } else {
             let top = name.split('/').next().unwrap_or_default();
-            if let Some(name) = LISTED.into_iter().find(|it| *it == name) {
-                recorded.insert(name, Hash::from_hex(hash));
-            } else {
-                is_foreign =
-                    ![SUBMISSIONS, STATEMENTS, MEMBERS, OPENINGS, ATTESTATIONS, CHECKPOINT]
-                        .contains(&top);
-            }
-            line.clear();
+            is_foreign |= ![SUBMISSIONS, STATEMENTS, MEMBERS, OPENINGS, ATTESTATIONS, CHECKPOINT]
+                .contains(&top);
         }
     }
     let differs = |name: &&str| {

@@ -38,7 +38,7 @@ use crate::{
 
 /// How a release is asked for.
 pub(super) enum Access<'a> {
-    Key(ReleaseInfo),
+    Key(&'a ReleaseInfo),
     /// The secret of a link.
     Link(&'a str),
 }

@@ -88,7 +88,8 @@ impl Leftovers {
         }
         Err(Failure::refused(format!(
             "the release is purged, but nothing was signed, because recalled work may still be in {}; delete each file \
-             that has any and move the others elsewhere, or declare the copies with --copies 'WHAT: WHY'",
+             that has any and move the others elsewhere, or declare the copies with --copies 'WHAT: WHY'. Leave the files \
+             of suspended or held work as they are",
             crate::progress::some_paths(copies)
         )))
     }

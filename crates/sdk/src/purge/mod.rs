@@ -6,6 +6,7 @@
 mod confirm;
 mod folder;
 mod history;
+mod inventory;
 mod other_runs;
 mod plan;
 mod recover;
@@ -14,7 +15,7 @@ mod runs;
 mod staging;
 mod strays;
 
-use std::{io, path::PathBuf};
+use std::{collections::HashSet, io, path::PathBuf};
 
 use attestry_client::{Client, failure::Failure};
 use attestry_platform::keys::file::create_private_directory;
@@ -177,12 +178,13 @@ async fn delete_and_confirm(
     if has_changes {
         writer.begin().map_err(unusable)?;
         save_statuses(&writer, &statuses).map_err(unusable)?;
-        removed = stage_recalled(&writer, &folder, &staging, lists, &ids(&plan.recalled))?;
+        removed =
+            stage_recalled(&writer, &folder, &staging, lists, &ids(&plan.recalled), progress)?;
         // Without documents, loaders find no task at all, which is better than a recalled one.
         if is_lost || publish::write_for(client.format_version(), &writer).is_err() {
             publish::remove(&writer).map_err(unusable)?;
         }
-        staged = staging.openings().map_err(unusable)?;
+        staged = staging.files();
         strays::separate(&writer, &staging, &staged).map_err(unusable)?;
     }
     if !removed.is_empty() {
@@ -232,7 +234,6 @@ async fn delete_and_confirm(
         .into());
     }
     let deleted = ids(&purged.recalled);
-    staging.require_none_beside(&deleted)?;
     let is_unsigned = !purged.removed.is_empty() || staging.is_unsigned();
     // Without its journal, the service has no record of a lost release, and can take no confirmation.
     let is_confirmable =
@@ -249,6 +250,7 @@ async fn delete_and_confirm(
     }
     if let Some(leftovers) = request.leftovers.as_ref().filter(|_| is_confirmable) {
         progress.check()?;
+        staging.require_none_beside(&deleted)?;
         leftovers.require_strays_declared(&purged.copies)?;
         leftovers.require_declared(&copies)?;
         staging.require_removable_marker()?;
@@ -368,20 +370,22 @@ fn stage_recalled(
     staging: &Staging,
     mut lists: Lists,
     recalled: &[Uuid],
+    progress: &Progress,
 ) -> Result<Vec<Uuid>, Failure> {
     let unusable = |error: io::Error| writer.unusable(&error);
-    let here =
-        Vec::from_iter(recalled.iter().copied().filter(|id| lists.has(*id) || folder.has(*id)));
+    let wanted = HashSet::<_>::from_iter(recalled);
+    let summed = publish::checksums_of(folder.path(), |id| wanted.contains(&id));
+    let is_here = |id: &Uuid| {
+        lists.has(*id) || folder.has(*id) || summed.contains_key(id) && !staging.has(*id)
+    };
+    let here = Vec::from_iter(recalled.iter().copied().filter(is_here));
     let partial = partial_openings(folder.path()).map_err(unusable)?;
     let partial = partial.filter(|(member, _)| recalled.contains(&member.submission));
     if !here.is_empty() {
-        let mut lines = partial.iter().flat_map(|(_, line)| line).copied().collect::<Vec<u8>>();
-        for id in &here {
-            lines.extend(lists.line_of(*id).map_err(unusable)?.unwrap_or_default());
-            lists.remove(*id);
-        }
+        let files = inventory::of(folder.path(), &lists, &here, progress).map_err(unusable)?;
+        here.iter().for_each(|id| lists.remove(*id));
         staging.begin()?;
-        staging.add_openings(&lines).map_err(unusable)?;
+        staging.add_files(&files).map_err(unusable)?;
         writer.require_lock().map_err(unusable)?;
         for id in &here {
             staging.take(&folder.path().join(SUBMISSIONS), *id)?;

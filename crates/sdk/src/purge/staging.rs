@@ -3,17 +3,16 @@
 
 use std::{
     fs::{self, File},
-    io::{self, Write as _},
+    io,
     path::{Path, PathBuf},
 };
 
 use attestry_client::failure::Failure;
 use attestry_platform::keys::file::create_private_directory;
-use attestry_proof::release::MemberOpenings;
 use attestry_verify::release::{ATTESTATIONS, OPENINGS, SUBMISSIONS, is_litter};
 use uuid::Uuid;
 
-use crate::directory::lists::each_opening;
+use super::inventory::MemberFile;
 
 /// Suffix of the staging folder's name.
 const SUFFIX: &str = ".purge";
@@ -23,6 +22,8 @@ const INSIDE: &str = ".purge";
 const MOUNTS: &str = "/proc/self/mountinfo";
 /// Suffix of the marker file for an unconfirmed deletion.
 const UNSIGNED: &str = ".unsigned";
+/// The list of staged files. It lies among the members, where earlier versions accept any name.
+const INVENTORY: &str = "files.json";
 /// Suffix of a list that an earlier version was rewriting.
 const NEW: &str = ".new";
 
@@ -93,8 +94,8 @@ impl Staging {
         match others.find(|other| gone.iter().any(|id| is_staged_in(other, *id))) {
             None => Ok(()),
             Some(other) => Err(Failure::refused(format!(
-                "an unfinished purge left copies in {}, so nothing was signed; finish it or \
-                 delete that folder, then rerun this command",
+                "an unfinished purge left copies in {}, so nothing was signed; finish it by purging \
+                 its release, then rerun this command. While a legal hold applies, preserve that folder",
                 other.display()
             ))),
         }
@@ -152,19 +153,19 @@ impl Staging {
         }
     }
 
-    /// Keeps the lines with the staged members' files, beside those of an earlier attempt.
-    pub(super) fn add_openings(&self, lines: &[u8]) -> io::Result<()> {
-        let mut file = File::options().create(true).append(true).open(self.path.join(OPENINGS))?;
-        // An earlier attempt may have stopped within a line.
-        file.write_all(b"\n")?;
-        file.write_all(lines)?;
-        file.sync_all()
+    /// Notes the files of the members that are about to be staged, beside those of an earlier attempt.
+    pub(super) fn add_files(&self, files: &[MemberFile]) -> io::Result<()> {
+        let mut all = self.files();
+        all.retain(|earlier| files.iter().all(|it| it.submission != earlier.submission));
+        let bytes = serde_json::to_vec(&Vec::from_iter(all.iter().chain(files)))?;
+        attestry_client::write(&self.path.join(SUBMISSIONS).join(INVENTORY), &bytes)
+            .map_err(io::Error::other)
     }
 
-    /// The files of the staged members.
-    pub(super) fn openings(&self) -> io::Result<Vec<MemberOpenings>> {
-        let mut staged = Vec::new();
-        each_opening(&self.path.join(OPENINGS), |member, _| staged.push(member)).map(|_| staged)
+    /// The files of the staged members. An earlier version noted none.
+    pub(super) fn files(&self) -> Vec<MemberFile> {
+        let bytes = fs::read(self.path.join(SUBMISSIONS).join(INVENTORY)).unwrap_or_default();
+        serde_json::from_slice(&bytes).unwrap_or_default()
     }
 
     /// Counts staged symbolic and hard links, whose content outlives their deletion.

@@ -8,103 +8,110 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use attestry_proof::{hash::Hash, manifest::FileRecord, release::MemberOpenings};
+use attestry_proof::{hash::Hash, litter::Litter};
 use attestry_verify::{
     digest::ContentHasher,
-    release::{OPENINGS, SUBMISSIONS, is_litter, place_in},
+    release::{OPENINGS, SUBMISSIONS, read_whole},
 };
 use uuid::Uuid;
 use walkdir::WalkDir;
 
-use super::staging::Staging;
+use super::{
+    inventory::{MemberFile, listed_files, summed_files},
+    staging::Staging,
+};
 use crate::{
     directory::{Writer, lists::each_opening, remove_all, remove_empty_folders},
     download::repair::is_behind_link,
     scan::files::sha256_of,
 };
 
-/// The hashes and sizes of the copies that were found, kept with the saved files until the copies are gone. The release
-/// itself no longer has them.
-const FOUND_COPIES: &str = "copies-of-recalled-files.json";
+/// The hashes and sizes of the copies that were found, until the copies are gone: the lists no longer have them. Verifiers
+/// ignore a file of this name.
+const FOUND_COPIES: &str = ".#attestry-copies";
+const FOUND_COPIES_BYTES_MAX: usize = 256 << 20;
 /// Folders that tools derive from the files beside them.
-const DERIVED: [&str; 2] = [".git", "__pycache__"];
+const CACHES: [&str; 4] = ["__pycache__", ".pytest_cache", ".mypy_cache", ".ruff_cache"];
 /// The most bytes of one compressed archive that are searched.
 const ARCHIVE_BYTES_MAX: u64 = 4 << 30;
 /// The length of an ID.
 const ID_BYTES: u64 = 36;
+
+/// Stands for the size of a file of which only the hash is known.
+const UNKNOWN_SIZE: u64 = u64::MAX;
 
 /// Files by size and hash.
 #[derive(Default)]
 struct Contents(BTreeMap<u64, BTreeSet<String>>);
 
 impl Contents {
-    fn add(&mut self, size: u64, hash: Hash) {
+    fn of(files: &[MemberFile]) -> Self {
+        let mut contents = Self::default();
+        for file in files {
+            contents.add(file.size.unwrap_or(UNKNOWN_SIZE), file.sha256.clone());
+        }
+        contents
+    }
+
+    fn add(&mut self, size: u64, sha256: String) {
         // An empty file is a copy of nothing.
         if size > 0 {
-            self.0.entry(size).or_default().insert(hash.to_hex());
+            self.0.entry(size).or_default().insert(sha256);
         }
     }
 
-    /// The hash of content that is one of these files. It is read only if its size fits.
+    fn remove(&mut self, sha256: &str) {
+        self.0.retain(|_, hashes| {
+            hashes.remove(sha256);
+            !hashes.is_empty()
+        });
+    }
+
+    /// The hash of content that is one of these files. It is read only if its size may fit.
     fn find(&self, size: u64, hash: impl FnOnce() -> io::Result<Hash>) -> Option<Hash> {
-        let hashes = self.0.get(&size)?;
-        hash().ok().filter(|found| hashes.contains(&found.to_hex()))
+        let may_fit = self.0.contains_key(&size)
+            || self.0.contains_key(&UNKNOWN_SIZE)
+            || size == UNKNOWN_SIZE && !self.0.is_empty();
+        let found =
+            may_fit.then(hash)?.ok().filter(|it| *it != ContentHasher::default().finish())?;
+        let hex = found.to_hex();
+        self.0.values().any(|hashes| hashes.contains(&hex)).then_some(found)
     }
 }
 
-/// The files of a member, with their paths below `root`.
-fn places<'a>(
-    root: &'a Path,
-    member: &'a MemberOpenings,
-) -> impl Iterator<Item = (PathBuf, &'a FileRecord)> {
-    [&member.request, &member.deliverable].into_iter().flat_map(move |side| {
-        side.files().iter().map(move |file| {
-            (place_in(root, member.submission, side.role(), &file.path).into(), file)
-        })
-    })
-}
-
 /// The files below a folder. Links are not followed, but one to a file counts as that file.
-fn files_below(folder: &Path) -> impl Iterator<Item = (PathBuf, u64)> + use<> {
+pub(super) fn files_below(folder: &Path) -> impl Iterator<Item = (PathBuf, u64)> + use<> {
     WalkDir::new(folder).into_iter().flatten().filter_map(|entry| {
         let size = fs::metadata(entry.path()).ok().filter(fs::Metadata::is_file)?.len();
         Some((entry.into_path(), size))
     })
 }
 
-/// Moves the user's own files out of the staged members, so that only released files, edits of them and their copies are
-/// deleted. Edits that an export has saved are deleted too.
+/// Moves the user's own files out of the staged members, so that only released files, edits of them and their exact copies
+/// are deleted. Edits that an export has saved are deleted too.
 pub(super) fn separate(
     writer: &Writer,
     staging: &Staging,
-    staged: &[MemberOpenings],
+    staged: &[MemberFile],
 ) -> io::Result<()> {
     let roots = writer.saved().roots().clone();
-    let saved = Vec::from_iter(
-        roots.iter().flat_map(|root| fs::read_dir(root).into_iter().flatten().flatten()),
-    );
-    for member in staged {
-        for folder in saved.iter().map(fs::DirEntry::path) {
-            for (name, _) in
-                places(&folder, member).filter(|(name, _)| !is_behind_link(&folder, name))
-            {
-                if folder.join(&name).is_file() {
-                    fs::remove_file(folder.join(name))?;
-                }
+    for folder in roots.iter().flat_map(|root| fs::read_dir(root).into_iter().flatten().flatten()) {
+        let folder = folder.path();
+        for file in staged.iter().filter(|it| !is_behind_link(&folder, &it.place)) {
+            if folder.join(&file.place).is_file() {
+                fs::remove_file(folder.join(&file.place))?;
             }
         }
-        let (mut listed, mut contents) = (HashSet::new(), Contents::default());
-        for (name, file) in places(staging.path(), member) {
-            listed.insert(name);
-            contents.add(file.size, file.sha256);
-        }
-        let folder = staging.path().join(SUBMISSIONS).join(member.submission.to_string());
+    }
+    let (listed, contents) =
+        (HashSet::<_>::from_iter(staged.iter().map(|it| it.place.as_path())), Contents::of(staged));
+    for submission in BTreeSet::from_iter(staged.iter().map(|it| it.submission)) {
+        let folder = staging.path().join(SUBMISSIONS).join(submission.to_string());
         for (path, size) in Vec::from_iter(files_below(&folder)) {
             let name = path.strip_prefix(staging.path()).map_err(io::Error::other)?;
-            let is_derived =
-                name.iter().any(|part| is_litter(part) || DERIVED.iter().any(|it| part == *it));
+            let is_generated = name.iter().filter_map(|part| part.to_str()).any(is_generated);
             if !listed.contains(name)
-                && !is_derived
+                && !is_generated
                 && contents.find(size, || sha256_of(&path)).is_none()
             {
                 writer.saved().take(&path, name)?;
@@ -115,6 +122,11 @@ pub(super) fn separate(
     Ok(())
 }
 
+/// Whether a file or folder of this name has none of the user's work. An editor's files may have unsaved work.
+fn is_generated(name: &str) -> bool {
+    CACHES.contains(&name) || Litter::of(name).is_some_and(|it| it != Litter::Editor)
+}
+
 /// Looks for recalled work among the files that the release does not list, and among the saved ones.
 struct Search {
     recalled: BTreeSet<String>,
@@ -123,36 +135,37 @@ struct Search {
 }
 
 /// The files that are copies of recalled work, hold such a copy in an archive, have its row of `tasks.jsonl`, or lie in a
-/// folder that is named after it. `staged` has the file lists of the members that this purge deletes.
+/// folder that is named after it. `staged` has the files of the members that this purge deletes.
 pub(super) fn find_copies(
     writer: &Writer,
     recalled: &[Uuid],
-    staged: &[MemberOpenings],
+    staged: &[MemberFile],
     staging: &Path,
 ) -> io::Result<Vec<PathBuf>> {
     let (directory, roots) =
         (fs::canonicalize(writer.directory())?, writer.saved().roots().clone());
-    let notes = roots.each_ref().map(|root| root.join(FOUND_COPIES));
-    let mut contents = Contents(
-        notes
-            .iter()
-            .find_map(|it| serde_json::from_slice(&fs::read(it).ok()?).ok())
-            .unwrap_or_default(),
-    );
-    for (_, file) in staged.iter().flat_map(|member| places(&directory, member)) {
-        contents.add(file.size, file.sha256);
+    let (note, mut contents) = (directory.join(FOUND_COPIES), Contents::of(staged));
+    let remembered = read_whole(&note, FOUND_COPIES_BYTES_MAX)
+        .ok()
+        .and_then(|it| serde_json::from_slice(&it).ok());
+    for (size, hashes) in Contents(remembered.unwrap_or_default()).0 {
+        contents.0.entry(size).or_default().extend(hashes);
     }
-    let mut listed = HashSet::new();
-    each_opening(&directory.join(OPENINGS), |member, _| {
-        for (name, file) in places(&directory, &member) {
-            listed.insert(directory.join(name));
-            // Another member has the same content, so it is not recalled.
-            if let Some(hashes) = contents.0.get_mut(&file.size) {
-                hashes.remove(&file.sha256.to_hex());
-            }
+    let sought = HashSet::<String>::from_iter(contents.0.values().flatten().cloned());
+    let (mut listed, mut known) =
+        (HashSet::new(), HashSet::<Uuid>::from_iter(recalled.iter().copied()));
+    let mut keep = |file: MemberFile| {
+        listed.insert(directory.join(file.place));
+        // Another member has the same content, so it is not recalled.
+        if sought.contains(&file.sha256) {
+            contents.remove(&file.sha256);
         }
+    };
+    each_opening(&directory.join(OPENINGS), |member, _| {
+        known.insert(member.submission);
+        listed_files(&directory, &member).for_each(&mut keep);
     })?;
-    contents.0.retain(|_, hashes| !hashes.is_empty());
+    summed_files(&directory, |id| !known.contains(&id)).into_iter().for_each(keep);
     let recalled = recalled.iter().map(Uuid::to_string).collect();
     let (mut search, mut copies) =
         (Search { recalled, contents, found: Contents::default() }, Vec::new());
@@ -166,32 +179,27 @@ pub(super) fn find_copies(
         }
     }
     copies.sort_unstable();
-    remember(&search.found, &notes)?;
+    remember(&search.found, &note)?;
     Ok(copies)
 }
 
-fn remember(found: &Contents, notes: &[PathBuf; 2]) -> io::Result<()> {
+fn remember(found: &Contents, note: &Path) -> io::Result<()> {
     if found.0.is_empty() {
-        notes.iter().filter(|it| it.exists()).try_for_each(|it| remove_all(it))?;
-        notes.iter().filter_map(|it| it.parent()).for_each(remove_empty_folders);
-        return Ok(());
+        return remove_all(note);
     }
-    let bytes = serde_json::to_vec(&found.0)?;
-    let write = |note: &Path| attestry_client::write(note, &bytes);
-    write(&notes[0]).or_else(|_| write(&notes[1])).map_err(io::Error::other)
+    attestry_client::write(note, &serde_json::to_vec(&found.0)?).map_err(io::Error::other)
 }
 
 impl Search {
     fn has_content(&mut self, size: u64, hash: impl FnOnce() -> io::Result<Hash>) -> bool {
-        self.contents.find(size, hash).inspect(|hash| self.found.add(size, *hash)).is_some()
+        self.contents.find(size, hash).inspect(|hash| self.found.add(size, hash.to_hex())).is_some()
     }
 
-    /// Whether a folder in the path begins with a recalled ID, as `<id> copy` does.
+    /// Whether the innermost folder that begins with an ID, as `<id> copy` does, has a recalled one.
     fn is_named(&self, path: &Path) -> bool {
         let folders = path.parent().into_iter().flatten();
-        folders
-            .filter_map(|it| it.to_str()?.get(..ID_BYTES as usize))
-            .any(|id| self.recalled.contains(id))
+        let mut starts = folders.filter_map(|it| it.to_str()?.get(..ID_BYTES as usize));
+        starts.rfind(|it| Uuid::try_parse(it).is_ok()).is_some_and(|id| self.recalled.contains(id))
     }
 
     fn is_within(&mut self, path: &Path) -> io::Result<bool> {
@@ -199,7 +207,12 @@ impl Search {
         match file.fill_buf()? {
             [b'P', b'K', 3, 4, ..] => self.is_in_zip(file),
             [0x1f, 0x8b, ..] => {
-                self.is_in_tar(flate2::read::GzDecoder::new(file).take(ARCHIVE_BYTES_MAX))
+                let unpacked = |file| flate2::read::GzDecoder::new(file).take(ARCHIVE_BYTES_MAX);
+                Ok(self.is_in_tar(unpacked(file)).unwrap_or_else(|_| {
+                    self.has_content(UNKNOWN_SIZE, || {
+                        hash(unpacked(BufReader::new(File::open(path)?)))
+                    })
+                }))
             }
             head if head.get(257..262) == Some(b"ustar") => self.is_in_tar(file),
             [b'{' | b'[', ..] => self.has_task_row(file),

@@ -13,6 +13,9 @@ use attestry_proof::{
 };
 use attestry_verify::follow::{FollowError, Follower, Published};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use tempfile::NamedTempFile;
+
+use crate::directory::lock::Lock;
 
 /// Limit on concurrent requests.
 pub const REQUESTS_AT_ONCE: usize = 8;
@@ -20,9 +23,10 @@ pub const REQUESTS_AT_ONCE: usize = 8;
 pub const CHECKPOINT_RETRIES: usize = 12;
 pub const CHECKPOINT_RETRY_DELAY: std::time::Duration = std::time::Duration::from_millis(250);
 
-/// Saves the state atomically: a truncated file would mean starting over.
+/// Saves the state atomically: a truncated file would mean starting over. If another process has meanwhile saved a
+/// later state of the same log, that one stays, so that no reader forgets a recall.
 pub fn save_state(path: &Path, known: &Follower) -> Result<(), Failure> {
-    replace_file(path, |file| known.write(file))
+    save_state_after(path, known, || Ok(()))
 }
 
 /// The same, but the new state counts only if `then` succeeds, which runs once it is written.
@@ -31,7 +35,15 @@ pub(super) fn save_state_after(
     known: &Follower,
     then: impl FnOnce() -> Result<(), Failure>,
 ) -> Result<(), Failure> {
-    replace_after(path, |file| known.write(file), then)
+    let fresh = write_beside(path, |file| known.write(file))?;
+    then()?;
+    // Without a lock, as on a full disk, the comparison only leaves a shorter race.
+    let _lock = Lock::of_file(path).ok();
+    let saved = File::open(path).ok().and_then(|file| Follower::read(file).ok());
+    if saved.is_some_and(|saved| saved.origin() == known.origin() && saved.size() > known.size()) {
+        return Ok(());
+    }
+    persist(fresh, path)
 }
 
 /// Replaces a file atomically.
@@ -39,14 +51,20 @@ pub fn replace_file(
     path: &Path,
     write: impl FnOnce(&File) -> io::Result<()>,
 ) -> Result<(), Failure> {
-    replace_after(path, write, || Ok(()))
+    persist(write_beside(path, write)?, path)
 }
 
-fn replace_after(
+fn persist(fresh: NamedTempFile, path: &Path) -> Result<(), Failure> {
+    fresh
+        .persist(path)
+        .map(drop)
+        .map_err(|error| Failure::usage(format!("{}: {}", path.display(), error.error)))
+}
+
+fn write_beside(
     path: &Path,
     write: impl FnOnce(&File) -> io::Result<()>,
-    then: impl FnOnce() -> Result<(), Failure>,
-) -> Result<(), Failure> {
+) -> Result<NamedTempFile, Failure> {
     let unusable = |error: io::Error| Failure::usage(format!("{}: {error}", path.display()));
     let folder = path.parent().filter(|parent| !parent.as_os_str().is_empty());
     folder.map_or(Ok(()), create_private_directory).map_err(unusable)?;
@@ -56,9 +74,7 @@ fn replace_after(
     let fresh = fresh.map_err(unusable)?;
     write(fresh.as_file()).map_err(unusable)?;
     fresh.as_file().sync_all().map_err(unusable)?;
-    then()?;
-    fresh.persist(path).map_err(|error| unusable(error.error))?;
-    Ok(())
+    Ok(fresh)
 }
 
 /// Loads the state, which is empty on the first run.

@@ -105,8 +105,8 @@ pub enum ReleaseFault {
     },
     /// Clearance of a member was taken back and given anew, which may be for other files.
     #[error(
-        "cleared again at entry {index} after a suspension or recall, so these files may not be \
-         the cleared ones; export the release again, and purge it if this finding remains"
+        "{submission} was cleared again at entry {index} after a suspension or recall, so these \
+         files may not be the cleared ones; export the release again, and purge it if this finding remains"
     )]
     ClearedAnew {
         /// The submission.

@@ -140,7 +140,7 @@ pub struct Checked {
 }
 
 /// A release on disk whose statement and list of members are verified. It waits for a process that is updating the
-/// directory, and never reports that process's unfinished work as damage.
+/// directory, and never reports that process's unfinished work as damage. Each read takes account of a new sync.
 pub struct Pairs {
     source: Source,
     /// The directory as it was opened; `None` for its own writer.
@@ -337,10 +337,13 @@ impl Pairs {
     /// As [`Self::read_with_tasks`], but it never waits.
     ///
     /// # Errors
-    /// A writer has changed the directory. Open this source to continue.
+    /// The directory or the state file has changed. Open this source to continue.
     #[doc(hidden)]
     pub fn try_read(&mut self) -> Result<Option<(PairsRead, Vec<TaskRow>)>, Box<Source>> {
         let Some(mut lists) = self.lists.take() else { return Ok(None) };
+        if !self.is_current() {
+            return Err(Box::new(self.source.clone()));
+        }
         let mut read =
             PairsRead { findings: std::mem::take(&mut self.findings), ..PairsRead::default() };
         let (mut found, mut rows) = (Vec::new(), Vec::new());
@@ -410,6 +413,13 @@ impl Pairs {
         *is_cut_short |=
             lists.listed.ended_early || lists.listed.members.count() < self.committed.count();
         found.extend(self.others(lists));
+    }
+
+    /// Whether the directory and the state file are still those that were opened.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_current(&self) -> bool {
+        FileVersion::of(self.source.status.as_deref()) == self.status_version && self.is_unchanged()
     }
 
     fn is_unchanged(&self) -> bool {

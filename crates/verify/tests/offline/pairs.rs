@@ -153,7 +153,7 @@ fn members_are_read_by_position_until_the_directory_changes() {
     write(&directory, &pair.request[0].path, b"changed");
     let checked = index.get(1).unwrap();
     assert_eq!((checked.pair.is_none(), checked.findings[0].code), (true, "file-changed"));
-    assert!(index.is_current());
+    assert!(index.pairs().is_current());
     write(&directory, "SHA256SUMS", b"as a writer leaves it");
-    assert!(!index.is_current());
+    assert!(!index.pairs().is_current());
 }

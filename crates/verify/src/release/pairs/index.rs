@@ -12,7 +12,6 @@ use super::{Checked, Pairs, findings};
 use crate::pool;
 use crate::release::lines::read_range;
 use crate::release::lists::Found;
-use crate::release::sharing::FileVersion;
 use crate::release::tally::Tally;
 use crate::release::{ATTESTATIONS, OPENINGS, ReleaseFault, ReleaseFinding};
 
@@ -83,13 +82,6 @@ impl PairIndex {
     #[must_use]
     pub const fn is_cut_short(&self) -> bool {
         self.is_cut_short
-    }
-
-    /// Whether the directory and the state file are still those that were opened.
-    #[must_use]
-    pub fn is_current(&self) -> bool {
-        let status = FileVersion::of(self.pairs.source.status.as_deref());
-        status == self.pairs.status_version && self.pairs.is_unchanged()
     }
 
     /// Verifies the member at one of [`Self::positions`].
