@@ -126,7 +126,10 @@ fn print_purged(purged: &Purged, output: &Output) {
         return output.caution("a restore lost this release, so none of it may be used; ask the program for a new release");
     }
     if purged.intact {
-        output.line("  the rest of the release verifies");
+        let is_whole = purged.suspended.is_empty() && purged.held.is_empty();
+        let exception =
+            if is_whole { "" } else { "; the work that you must preserve was not checked" };
+        output.line(format_args!("  the rest of the release verifies{exception}"));
     }
     if purged.is_download_lost {
         output.caution("a restore lost the part of the log that this download came from; for updates, export the release into a new directory");

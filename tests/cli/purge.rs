@@ -175,6 +175,10 @@ fn what_is_suspended_stays_with_a_consumer_whom_no_hold_names() {
         assert_eq!((&synced["suspended"], &synced["recalled"]), (&json!([held]), &json!([])));
         assert_eq!(finding["disposition"], "suspended", "{finding}");
         assert!(finding["reason"].as_str().unwrap().contains("preserve your copies"), "{finding}");
+        // Without its release statement, too, the directory stops offering the task.
+        let statement =
+            names(release.as_ref()).into_iter().find(|it| it.ends_with("-release.cose"));
+        fs::remove_file(scene.path("release").join(statement.unwrap())).unwrap();
         let purged =
             scene.run("lab", &[&["purge", &release], &ALL_GONE[..]].concat()).exits(DONE).json();
         let outcome = [&purged["suspended"], &purged["removed"], &purged["confirmed"]];
@@ -182,6 +186,7 @@ fn what_is_suspended_stays_with_a_consumer_whom_no_hold_names() {
         assert!(
             scene.path(&format!("release/submissions/{held}/request/request/mail.txt")).is_file()
         );
+        assert!(!fs::read_to_string(scene.path("release/tasks.jsonl")).unwrap().contains(held));
     }
     end_hold(scene, hold.as_str().unwrap());
     let finding = until("it is recalled", || {
@@ -459,7 +464,7 @@ fn recalled_work_is_deleted_whatever_else_is_damaged() {
             _ => fs::remove_file(taken.directory.join(part)).unwrap(),
         }
         let run = taken.purge(&[]).exits(DONE);
-        let (purged, is_intact) = (run.json(), part == "members.jsonl");
+        let (purged, is_intact) = (run.json(), ["members.jsonl", &statement].contains(&part));
         assert_eq!(
             (&purged["removed"], &purged["intact"]),
             (&json!([gone]), &json!(is_intact)),
@@ -555,6 +560,21 @@ fn own_files_and_copies_are_found_even_if_the_lists_are_lost() {
         fs::remove_dir_all(&taken.directory).unwrap();
         copied(&whole, &taken.directory);
     }
+}
+
+#[test]
+fn an_export_keeps_the_only_hashes_of_a_recalled_task_until_it_is_purged() {
+    let taken = Taken::new();
+    let (at, [kept, gone]) = (|name: &str| taken.directory.join(name), &taken.released.ids);
+    fs::rename(at(&format!("submissions/{gone}")), at("old-task")).unwrap();
+    fs::remove_file(at("openings.jsonl")).unwrap();
+    taken.released.export("1.0", "release");
+    fs::create_dir_all(at(&format!("{gone}/{kept}"))).unwrap();
+    fs::write(at(&format!("{gone}/{kept}/edited.txt")), "An excerpt.").unwrap();
+    let refused = taken.purge(&ALL_GONE).exits(REFUSED).stdout;
+    assert!(refused.contains("old-task/deliverable/work/large.bin"), "{refused}");
+    assert!(refused.contains("edited.txt"), "{refused}");
+    assert!(!fs::read_to_string(at("SHA256SUMS")).unwrap().contains(gone));
 }
 
 /// Wherever it is killed, the other member stays whole and the next run ends it.

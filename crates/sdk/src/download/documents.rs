@@ -21,8 +21,8 @@ use attestry_proof::{
 };
 use attestry_verify::release::{
     ATTESTATIONS, CHECKPOINT, EvaluationSet, FILE_LIST, GIT_ATTRIBUTES, GIT_ATTRIBUTES_TEXT,
-    MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, SUBMISSIONS, StatedFacts, Statements, TASKS,
-    TaskOrder, front_matter, is_litter, place_in, read_whole,
+    MEMBERS, OPENINGS, OpeningsLines, STATEMENTS, StatedFacts, Statements, TASKS, TaskOrder,
+    front_matter, is_litter, place_in, read_whole,
 };
 use uuid::Uuid;
 
@@ -39,7 +39,7 @@ pub(super) const LISTED: [&str; 5] = [TASKS, FILE_LIST, README, CROISSANT, PROVE
 
 /// Writes the documents into a directory that no other process uses. The files on disk must match the manifests.
 pub fn write(directory: &Path) -> io::Result<Card> {
-    generate(FormatVersion::LATEST, directory, directory)
+    generate(FormatVersion::LATEST, directory, directory, &[])
 }
 
 /// `None` unless it is a regular file that can be read.
@@ -47,8 +47,13 @@ pub(super) fn hash_of(path: &Path) -> Option<Hash> {
     path.is_file().then(|| sha256_of(path).ok()).flatten()
 }
 
-/// Writes the documents of `directory` into `out`.
-pub(super) fn generate(format: FormatVersion, directory: &Path, out: &Path) -> io::Result<Card> {
+/// Writes the documents of `directory` into `out`, without the checksums of `purged` members.
+pub(super) fn generate(
+    format: FormatVersion,
+    directory: &Path,
+    out: &Path,
+    purged: &[Uuid],
+) -> io::Result<Card> {
     let has = |name: &str| directory.join(name).symlink_metadata().is_ok();
     // A directory that earlier tools wrote stays readable for them.
     let is_plain = !format.supports(Feature::LoaderFiles) && has(README) && !has(FILE_LIST);
@@ -77,7 +82,7 @@ pub(super) fn generate(format: FormatVersion, directory: &Path, out: &Path) -> i
     let files = (!is_plain).then(|| recreate(&out.join(FILE_LIST)));
     let mut files = files.transpose()?.map(BufWriter::new);
     let (mut line, mut order) = (Vec::new(), TaskOrder::for_format(format));
-    let mut listed = HashSet::new();
+    let mut listed = HashSet::<Uuid>::new();
     while openings.read(&mut line)? {
         let member = MemberOpenings::parse_line(&line).map_err(io::Error::other)?;
         card.add_files(&member);
@@ -106,8 +111,9 @@ pub(super) fn generate(format: FormatVersion, directory: &Path, out: &Path) -> i
         files.iter_mut().try_for_each(|files| list_files(directory, &member, files))?;
     }
     // For a suspended or recalled member whose list is lost, these lines are the only record of its files.
-    let is_unlisted = |id: Uuid| !listed.contains(&id) && has(&format!("{SUBMISSIONS}/{id}"));
-    for (hash, path) in checksums_of(directory, is_unlisted).into_values().flatten() {
+    listed.extend(purged);
+    for (hash, path) in checksums_of(directory, |id| !listed.contains(&id)).into_values().flatten()
+    {
         writeln!(sums, "{hash}  {path}")?;
     }
     tasks.flush()?;

@@ -228,7 +228,8 @@ async fn finish(
 ) -> Result<Card, Error> {
     write_proofs(transfer, writer).await?;
     let kept = fresh.and_then(|inputs| publish::keep_if_current(writer, &inputs).transpose());
-    let card = kept.unwrap_or_else(|| publish::write_for(transfer.client.format_version(), writer));
+    let card =
+        kept.unwrap_or_else(|| publish::write_for(transfer.client.format_version(), writer, &[]));
     Ok(card
         .and_then(|card| writer.finish().map(|()| card))
         .map_err(|error| writer.unusable(&error))?)

@@ -27,10 +27,14 @@ const STAGED: &str = "documents";
 const SUMS_LINE_BYTES_MAX: u64 = 64 << 10;
 
 /// Replaces the documents with those for the verifiers of a format version, and saves any that the user has edited.
-pub(crate) fn write_for(format: FormatVersion, writer: &Writer) -> io::Result<Card> {
+pub(crate) fn write_for(
+    format: FormatVersion,
+    writer: &Writer,
+    purged: &[Uuid],
+) -> io::Result<Card> {
     let staged = writer.temporary(STAGED);
     fs::create_dir_all(&staged)?;
-    let card = generate(format, writer.directory(), &staged)?;
+    let card = generate(format, writer.directory(), &staged, purged)?;
     publish(writer).map(|()| card)
 }
 

@@ -28,7 +28,7 @@ use uuid::Uuid;
 use super::{
     history::Loss,
     plan::{Affected, PurgePlan},
-    recover,
+    recover::{self, Recovered},
 };
 use crate::{
     directory::{
@@ -51,6 +51,7 @@ pub(super) struct ReleaseFolder {
     /// The release statement, not yet verified.
     stated: SignedStatement,
     said: Release,
+    recovered: Option<Recovered>,
 }
 
 impl ReleaseFolder {
@@ -93,19 +94,24 @@ impl ReleaseFolder {
         let commits = |it: &Stated| {
             listed.as_ref().is_some_and(|(_, found)| *found == it.release.commitment.0)
         };
-        let stated = match found.pop() {
-            Some(stated) => Some(stated),
-            None => recover::release_statement(client, path).await.filter(commits),
-        };
+        let recovered =
+            if found.is_empty() { recover::release_statement(client, path).await } else { None };
+        let stated = found.pop().or_else(|| recovered.as_ref()?.stated().filter(commits));
         let stated = stated.ok_or_else(|| {
             writer.unusable(&"it has no release statement, so nothing was changed; export the release again, then rerun this command")
         })?;
         let is_intact = commits(&stated);
         let members = listed.filter(|_| is_intact).map(|(members, _)| members);
-        Ok(Self { path: path.to_owned(), members, stated: stated.statement, said: stated.release })
+        Ok(Self {
+            path: path.to_owned(),
+            members,
+            stated: stated.statement,
+            said: stated.release,
+            recovered,
+        })
     }
 
-    /// Fails unless the release is from this log. Then it replaces a damaged list of members.
+    /// Fails unless the release is from this log. Then it replaces a damaged statement or list of members.
     pub(super) async fn authenticate(
         &mut self,
         client: &Client,
@@ -121,6 +127,9 @@ impl ReleaseFolder {
                 self.path.display(),
                 client.origin()
             )));
+        }
+        if let Some(recovered) = self.recovered.take() {
+            recovered.write(writer).map_err(|error| writer.unusable(&error))?;
         }
         if self.members.is_none() {
             self.members = recover::members(client, &self.said, writer).await;

@@ -181,7 +181,9 @@ async fn delete_and_confirm(
         removed =
             stage_recalled(&writer, &folder, &staging, lists, &ids(&plan.recalled), progress)?;
         // Without documents, loaders find no task at all, which is better than a recalled one.
-        if is_lost || publish::write_for(client.format_version(), &writer).is_err() {
+        if is_lost
+            || publish::write_for(client.format_version(), &writer, &ids(&plan.recalled)).is_err()
+        {
             publish::remove(&writer).map_err(unusable)?;
         }
         staged = staging.files();

@@ -2,19 +2,23 @@
 
 use std::{
     fs::{self, File},
-    io::{BufRead as _, BufReader, Read as _},
+    io::{self, BufRead as _, BufReader, Read as _},
     path::Path,
 };
 
 use attestry_client::{Client, failure::Failure};
+use attestry_platform::keys::file::create_private_directory;
 use attestry_proof::{
     cose::SignedStatement, payload::release::Release, release::Member, size::LeafIndex,
 };
 use attestry_verify::release::STATEMENTS;
 
-use crate::directory::{
-    Writer,
-    identity::{RELEASE_SUFFIX, Stated, fetch_members, install_members},
+use crate::{
+    directory::{
+        Writer,
+        identity::{RELEASE_SUFFIX, Stated, fetch_members, install_members},
+    },
+    download::evidence::write_statement,
 };
 
 /// The most bytes of `SHA256SUMS` in which the statement's name is looked for.
@@ -33,8 +37,27 @@ pub(super) async fn public_statement(
     attachments.encode(&statement).map_err(|_| malformed())
 }
 
+/// A release statement that the service sent, because the directory's own is missing or damaged.
+pub(super) struct Recovered {
+    index: LeafIndex,
+    bytes: Vec<u8>,
+}
+
+impl Recovered {
+    pub(super) fn stated(&self) -> Option<Stated> {
+        Stated::parse(&self.bytes)
+    }
+
+    /// Puts it in place. The documents need the release's purpose to leave out the members that must not be used.
+    pub(super) fn write(&self, writer: &Writer) -> io::Result<()> {
+        writer.begin()?;
+        create_private_directory(&writer.directory().join(STATEMENTS))?;
+        write_statement(writer, &format!("{:08}{RELEASE_SUFFIX}", self.index.0), &self.bytes)
+    }
+}
+
 /// The release statement at the log index that is in its file's name.
-pub(super) async fn release_statement(client: &Client, directory: &Path) -> Option<Stated> {
+pub(super) async fn release_statement(client: &Client, directory: &Path) -> Option<Recovered> {
     let index_in =
         |name: &str| name.strip_suffix(RELEASE_SUFFIX)?.rsplit('/').next()?.parse::<u64>().ok();
     let entries = fs::read_dir(directory.join(STATEMENTS)).into_iter().flatten().flatten();
@@ -46,7 +69,8 @@ pub(super) async fn release_statement(client: &Client, directory: &Path) -> Opti
         let mut lines = sums.lines().map_while(Result::ok);
         lines.find_map(|line| index_in(line.split_once("  statements/")?.1))
     };
-    Stated::parse(&public_statement(client, LeafIndex(named.or_else(summed)?)).await.ok()?)
+    let index = LeafIndex(named.or_else(summed)?);
+    Some(Recovered { index, bytes: public_statement(client, index).await.ok()? })
 }
 
 /// Replaces the list of members with the service's, if the service still gives it.

@@ -195,11 +195,11 @@ impl Search {
         self.contents.find(size, hash).inspect(|hash| self.found.add(size, hash.to_hex())).is_some()
     }
 
-    /// Whether the innermost folder that begins with an ID, as `<id> copy` does, has a recalled one.
+    /// Whether a folder in the path begins with a recalled ID, as `<id> copy` does.
     fn is_named(&self, path: &Path) -> bool {
         let folders = path.parent().into_iter().flatten();
         let mut starts = folders.filter_map(|it| it.to_str()?.get(..ID_BYTES as usize));
-        starts.rfind(|it| Uuid::try_parse(it).is_ok()).is_some_and(|id| self.recalled.contains(id))
+        starts.any(|id| self.recalled.contains(id))
     }
 
     fn is_within(&mut self, path: &Path) -> io::Result<bool> {
