@@ -42,6 +42,7 @@ const SUBCOMMANDS: [(&str, &[&str]); 15] = [
             "monitor",
             "quotas",
             "combined-pack",
+            "exports",
             "drafts",
             "pack",
             "search",
