@@ -435,7 +435,12 @@ fn an_unfinished_purge_keeps_another_directory_from_confirming() {
     let refused = scene.run("lab", &[&["purge", &scene.at("anew")], &ALL_GONE[..]].concat());
     let refused = refused.exits(REFUSED).json();
     assert!(refused["error"].as_str().unwrap().contains("unfinished purge"), "{refused}");
-    taken.purge(&[]).exits(DONE);
+    // An interrupted purge may also have taken it off the list.
+    let openings = taken.directory.join("openings.jsonl");
+    let listed = fs::read_to_string(&openings).unwrap();
+    let others = listed.split_inclusive('\n').filter(|line| !line.contains(gone));
+    fs::write(openings, String::from_iter(others)).unwrap();
+    assert_eq!(taken.purge(&[]).exits(DONE).json()["removed"], json!([gone]));
     taken.require_purged();
 }
 
@@ -575,6 +580,11 @@ fn an_export_keeps_the_only_hashes_of_a_recalled_task_until_it_is_purged() {
     assert!(refused.contains("old-task/deliverable/work/large.bin"), "{refused}");
     assert!(refused.contains("edited.txt"), "{refused}");
     assert!(!fs::read_to_string(at("SHA256SUMS")).unwrap().contains(gone));
+
+    let is_warned = || taken.purge(&[]).exits(DONE).stderr.contains("cannot recognize them");
+    assert!(!is_warned());
+    fs::remove_file(at("SHA256SUMS")).unwrap();
+    assert!(is_warned());
 }
 
 /// Wherever it is killed, the other member stays whole and the next run ends it.

@@ -141,12 +141,14 @@ pub enum Warning {
     CopiesInRuns(Vec<PathBuf>),
     /// These folders of Inspect AI may have purged work.
     InspectCaches(Vec<PathBuf>),
-    /// Edited, damaged or extra files were moved out of a release, to these paths.
+    /// Extra files, and files that may be edited or damaged, were moved out of a release to these paths.
     FilesSaved(Vec<PathBuf>),
     /// These files in or beside a release are copies of purged work, or were in its folders.
     StrayCopies(Vec<PathBuf>),
     /// Nothing lists this recalled member's files, so the user's own among them cannot be told apart.
     FileListLost(Uuid),
+    /// The checksums are lost, and nothing else identifies the files of this many recalled members.
+    HashesLost(usize),
     /// The rest of this release does not verify after a purge.
     ReleaseDamaged(PathBuf),
 }
@@ -203,9 +205,10 @@ impl fmt::Display for Warning {
             Self::SentToGraders(names) => write!(f, "you named graders as recipients of the recalled work: {names:?}; have them delete their copies, or declare those as remaining"),
             Self::CopiesInRuns(paths) => write!(f, "recalled work is still in {paths:?}; pass run folders with --runs, and purge other releases by themselves"),
             Self::InspectCaches(paths) => write!(f, "Inspect's own folders may still have text of the recalled work: {paths:?}; delete them unless a legal hold applies"),
-            Self::FilesSaved(paths) => write!(f, "edited, damaged or extra files were moved out of the release, and are kept as {}", some_paths(paths)),
+            Self::FilesSaved(paths) => write!(f, "files that are extra, or may be edited or damaged, were moved out of the release, and are kept as {}", some_paths(paths)),
             Self::StrayCopies(paths) => write!(f, "recalled work may still be in {}; delete each file that has any, and move the others elsewhere, but leave the files of suspended or held work as they are", some_paths(paths)),
             Self::FileListLost(id) => write!(f, "the list of files of {id} is lost, so everything in its request and deliverable folders is deleted as recalled work; look for copies yourself, because the search may miss them"),
+            Self::HashesLost(count) => write!(f, "SHA256SUMS is missing, and nothing else identifies the files of {count} of the recalled members; look for copies yourself, because the search cannot recognize them"),
             Self::ReleaseDamaged(path) => write!(f, "the rest of {} does not verify; `attestry verify` lists the findings, and exporting again repairs damage", path.display()),
             Self::NoPrompt => f.write_str("the task has no prompt; put the instructions into a text file, and name it with --prompt"),
             Self::LinksRemoved(count) => write!(

@@ -451,7 +451,7 @@ impl Text {
             "Members",
             &format!(
                 "{members}: {members_read} read{sampled}, {members_left_out} no longer cleared \
-                 and not present; {files} files as released, {bytes} bytes"
+                 and left out; {files} files as released, {bytes} bytes"
             ),
         );
     }

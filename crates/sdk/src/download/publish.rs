@@ -82,6 +82,10 @@ fn checksums(directory: &Path) -> impl Iterator<Item = (String, String)> + use<>
     })
 }
 
+pub(crate) fn has_checksums(directory: &Path) -> bool {
+    directory.join(SUMS).is_file()
+}
+
 /// The hashes and paths that the checksums have for the `wanted` members. Nothing verifies them.
 pub(crate) fn checksums_of(
     directory: &Path,

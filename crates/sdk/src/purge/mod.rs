@@ -365,7 +365,8 @@ fn save_statuses(writer: &Writer, statuses: &[(Affected, Vec<u8>)]) -> io::Resul
     })
 }
 
-/// Moves recalled members to staging, and takes them out of the lists. Returns those that were still present.
+/// Moves recalled members to staging, and takes them out of the lists. Returns those that are now staged, including
+/// any that an interrupted purge left there.
 fn stage_recalled(
     writer: &Writer,
     folder: &ReleaseFolder,
@@ -397,5 +398,11 @@ fn stage_recalled(
         remove_all(&folder.path().join(PARTIAL_OPENINGS)).map_err(unusable)?;
     }
     lists.write(writer, None).map_err(unusable)?;
-    Ok(here)
+    let here = HashSet::<_>::from_iter(here);
+    let is_staged = |id: &Uuid| here.contains(id) || staging.has(*id);
+    let staged = Vec::from_iter(recalled.iter().copied().filter(is_staged));
+    if staged.len() < recalled.len() && !publish::has_checksums(folder.path()) {
+        progress.warn(&Warning::HashesLost(recalled.len() - staged.len()));
+    }
+    Ok(staged)
 }
