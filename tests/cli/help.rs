@@ -119,6 +119,13 @@ fn a_measurement_is_one_object() {
     for name in ["entries_per_second", "latency_ms_p50", "latency_ms_p99", "bytes_per_entry"] {
         assert!(report[name].as_f64().is_some_and(|number| number > 0.0), "{name}: {report}");
     }
+    let run = attestry(&["--json", "bench", "release", "--members", "3", "--rounds", "1"]);
+    assert_eq!(run.exits(DONE).json()["members"], 3);
+}
+
+#[test]
+#[ignore = "takes minutes; tests/run --deep"]
+fn the_other_benchmarks_run_on_small_inputs() {
     let run =
         attestry(&["--json", "bench", "submissions", "--submissions", "3", "--connections", "2"]);
     let report = run.exits(DONE).json();
@@ -133,8 +140,9 @@ fn a_measurement_is_one_object() {
     let documents = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/guides");
     let run = attestry(&["--json", "bench", "similar", documents]);
     assert!(run.exits(DONE).json()["recall"].as_f64().is_some_and(|recall| recall > 0.0));
-    let run = attestry(&["--json", "bench", "release", "--members", "3", "--rounds", "1"]);
-    assert_eq!(run.exits(DONE).json()["members"], 3);
+    let run = attestry(&["--json", "bench", "exports", "--submissions", "2", "--rounds", "1"]);
+    let report = run.exits(DONE).json();
+    assert!(report["files"].as_u64() > Some(0) && report["files"] == report["files_received"]);
     let run = attestry(&["--json", "bench", "combined-pack", "--submissions", "1", "--times", "2"]);
     assert_eq!(run.exits(DONE).json()["packs"][1]["submissions"], 2);
     let run = attestry(&[

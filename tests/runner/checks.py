@@ -16,9 +16,11 @@ SUITE_PARTS = {
     "command-line tests": "cli::",
     "API tests": "api::",
 }
-# The main journeys and the model test, which run again on PostgreSQL.
+# The main journeys and the model's fixed histories, which run again on PostgreSQL. `--deep postgres` runs the rest.
 ON_POSTGRES = [
     "api::model::",
+    "--skip=api::model::random_histories_",
+    "--skip=api::model::a_history_at_",
     "api::setup::",
     "api::attestations::",
     "api::certificates::",
@@ -31,6 +33,8 @@ ON_POSTGRES = [
     "api::takedown::sets::",
     "api::duplicates::edited_",
 ]
+# One random history runs there too. This seed includes a restore.
+ONE_HISTORY_ON_POSTGRES = {"TEST_ENGINE": "postgres", "MODEL_SEEDS": "103..104"}
 # What differs on one node of several: shared sign-ins and leases.
 ON_A_NODE = ["api::sessions::a_nonce", "api::takedown::holds::", "api::oidc::leavers::", "api::takedown::sets::a_hold_"]
 
@@ -154,6 +158,7 @@ class Checks:
             Step("Python package", _test_python, [*self.setup, parts["cli::"]]),
             self.crate_tests("tests of the crates", is_unit=False),
             self.tests("API tests on PostgreSQL", "suite", ON_POSTGRES, {"TEST_ENGINE": "postgres"}),
+            self.tests("a history on PostgreSQL", "suite", ["--ignored", "api::model::many_"], ONE_HISTORY_ON_POSTGRES),
             *released,
             self.crate_tests("unit tests", is_unit=True),
             self.tests("API tests on a node", "suite", ON_A_NODE, {"TEST_ENGINE": "node"}),
