@@ -51,7 +51,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let key = corpus.directory.path().join("lab.pem");
     block_on(async {
         let (enroller, admin) = corpus.admin().await?;
-        corpus.settle(&enroller.member(&admin, "legal", "lena").await?).await?;
+        let officer = enroller.member(&admin, "legal", "lena").await?.for_purpose("legal");
+        corpus.settle(&officer).await?;
         let lab = enroller.member(&admin, "consumer", "lab").await?;
         file::write(&key, lab.signer()?, None, &OsEntropy).map_err(Failure::service)
     })?;

@@ -5,6 +5,7 @@ mod consistency;
 #[doc(hidden)]
 pub mod documents;
 pub(crate) mod evidence;
+mod fresh;
 pub(crate) mod publish;
 pub(crate) mod reinstated;
 pub(crate) mod repair;
@@ -31,7 +32,7 @@ use uuid::Uuid;
 
 use self::{
     consistency::write_consistency_proofs,
-    publish::Inputs,
+    fresh::Fresh,
     transfer::{Access, Transfer},
 };
 use crate::{
@@ -132,8 +133,8 @@ async fn download_and_repair(
     let Transfer { client, progress, .. } = *transfer;
     let mut verification = Verification::of(vec![directory.to_owned()], trust.to_owned());
     let writer = begin(directory, progress).await?;
-    let fresh = writer.follows_completion().then(|| Inputs::of(directory));
-    let mut usable_again = transfer.update(&writer).await?;
+    let fresh = Fresh::of(&writer);
+    let mut usable_again = transfer.update(&writer, fresh.as_ref()).await?;
     let mut card = finish(transfer, &writer, fresh).await?;
     let (mut saved, mut repaired) = (writer.report_saved(), BTreeSet::new());
     // Verifying takes longest, and needs no lock.
@@ -193,7 +194,7 @@ async fn repair(
 ) -> Result<(BTreeSet<Uuid>, BTreeSet<Uuid>), Error> {
     let (unusable, trust) = (|error: io::Error| writer.unusable(&error), &verification.trust);
     // Another writer may have come in between.
-    let mut absent = transfer.update(writer).await?;
+    let mut absent = transfer.update(writer, None).await?;
     if before.has_damaged_evidence() {
         write_proofs(transfer, writer).await?;
         let report = verify_as_writer(verification, transfer.progress)?;
@@ -219,15 +220,14 @@ async fn write_proofs(transfer: &Transfer<'_>, writer: &Writer) -> Result<(), Er
         .await
 }
 
-/// Adds consistency proofs and the generated documents, and lets readers continue. `fresh` are the inputs of documents
-/// that another export may just have written.
+/// Adds consistency proofs and the generated documents, and lets readers continue.
 async fn finish(
     transfer: &Transfer<'_>,
     writer: &Writer,
-    fresh: Option<Inputs>,
+    fresh: Option<Fresh>,
 ) -> Result<Card, Error> {
     write_proofs(transfer, writer).await?;
-    let kept = fresh.and_then(|inputs| publish::keep_if_current(writer, &inputs).transpose());
+    let kept = fresh.and_then(|fresh| fresh.keep_documents(writer).transpose());
     let card =
         kept.unwrap_or_else(|| publish::write_for(transfer.client.format_version(), writer, &[]));
     Ok(card

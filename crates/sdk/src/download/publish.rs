@@ -1,11 +1,10 @@
 //! Puts a release's generated documents in place, and tells them from the user's edits by their checksums.
 
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
+    collections::{BTreeMap, HashMap},
     fs::{self, File},
-    io::{self, BufRead as _, BufReader, BufWriter, Read as _, Write as _},
+    io::{self, BufRead as _, BufReader, Read as _},
     path::{Component, Path},
-    time::SystemTime,
 };
 
 use attestry_export::card::Card;
@@ -15,9 +14,9 @@ use attestry_verify::release::{
 };
 use uuid::Uuid;
 
-use super::documents::{LISTED, SUMS, generate, hash_of, names};
+use super::documents::{LISTED, SUMS, generate, hash_of};
 use crate::{
-    directory::{WORK, Writer, exists, lists::each_opening, remove_all},
+    directory::{WORK, Writer, exists, remove_all},
     scan::files::sha256_of,
 };
 
@@ -104,7 +103,7 @@ pub(crate) fn checksums_of(
 }
 
 /// The documents that differ from their checksums, and the checksums themselves if they list a file of the user's.
-fn edited(directory: &Path) -> Vec<&'static str> {
+pub(super) fn edited(directory: &Path) -> Vec<&'static str> {
     let (mut recorded, mut is_foreign, path) = (HashMap::new(), false, directory.join(SUMS));
     for (hash, name) in checksums(directory) {
         if let Some(name) = LISTED.into_iter().find(|it| *it == name) {
@@ -127,57 +126,4 @@ fn edited(directory: &Path) -> Vec<&'static str> {
 pub(crate) fn remove(writer: &Writer) -> io::Result<()> {
     edited(writer.directory()).into_iter().try_for_each(|name| writer.save(name))?;
     LISTED.iter().chain([&SUMS]).try_for_each(|name| remove_all(&writer.directory().join(name)))
-}
-
-/// What the documents are generated from, apart from the members' files.
-#[derive(PartialEq, Eq)]
-pub(super) struct Inputs {
-    lists: [Option<(u64, SystemTime)>; 3],
-    statements: BTreeSet<String>,
-}
-
-impl Inputs {
-    pub(super) fn of(directory: &Path) -> Self {
-        let stamp = |name| {
-            let metadata = fs::metadata(directory.join(name)).ok()?;
-            Some((metadata.len(), metadata.modified().ok()?))
-        };
-        let statements = names(&directory.join(STATEMENTS)).into_iter().flatten();
-        Self {
-            lists: [MEMBERS, OPENINGS, ATTESTATIONS].map(stamp),
-            statements: statements.filter(|name| name.ends_with(".cose")).collect(),
-        }
-    }
-}
-
-/// Updates only the checksums of the evidence, if the documents are intact and still have the inputs `before`. The card
-/// then has only the totals. The verification that follows catches documents that were outdated all the same.
-pub(super) fn keep_if_current(writer: &Writer, before: &Inputs) -> io::Result<Option<Card>> {
-    let directory = writer.directory();
-    let is_complete = LISTED.iter().all(|name| directory.join(name).is_file());
-    if Inputs::of(directory) != *before || !is_complete || !edited(directory).is_empty() {
-        return Ok(None);
-    }
-    let (staged, partial) = (writer.temporary(STAGED), writer.temporary(SUMS));
-    let mut sums = BufWriter::new(File::create(&partial)?);
-    for line in BufReader::new(File::open(directory.join(SUMS))?).lines() {
-        let line = line?;
-        let name = line.split_once("  ").unwrap_or_default().1;
-        if name != CHECKPOINT && !name.starts_with(STATEMENTS) {
-            writeln!(sums, "{line}")?;
-        }
-    }
-    let statements = BTreeSet::from_iter(names(&directory.join(STATEMENTS))?);
-    for name in
-        statements.iter().map(|name| format!("{STATEMENTS}/{name}")).chain([CHECKPOINT.to_owned()])
-    {
-        writeln!(sums, "{}  {name}", sha256_of(&directory.join(&name))?)?;
-    }
-    sums.flush()?;
-    fs::create_dir_all(&staged)?;
-    fs::rename(partial, staged.join(SUMS))?;
-    publish(writer)?;
-    let mut card = Card::default();
-    each_opening(&directory.join(OPENINGS), |member, _| card.add_files(&member))?;
-    Ok(Some(card))
 }

@@ -20,6 +20,7 @@ use tokio::runtime::Handle;
 use uuid::Uuid;
 
 use super::{
+    fresh::Fresh,
     resume::{PartialMember, partial_member},
     unpack::{Unpacker, Wanted},
 };
@@ -52,17 +53,18 @@ pub(super) struct Transfer<'a> {
 
 impl Transfer<'_> {
     /// Downloads the statuses, and the members after the last complete one. Returns the reinstated members that are absent.
-    pub(super) async fn update(&self, writer: &Arc<Writer>) -> Result<BTreeSet<Uuid>, Error> {
+    pub(super) async fn update(
+        &self,
+        writer: &Arc<Writer>,
+        fresh: Option<&Fresh>,
+    ) -> Result<BTreeSet<Uuid>, Error> {
         let unusable = |error: io::Error| writer.unusable(&error);
         let requested = self.progress.cancellable(async {
             let members = self.members(writer).await?;
-            let lists = Lists::read(writer.directory(), members.as_deref()).map_err(unusable)?;
-            let after = lists.last();
-            let begun = partial_member(writer.directory(), &lists).map_err(unusable)?;
-            if members.is_some() {
-                lists.write(writer, None).map_err(unusable)?;
-            }
-            let wanted = Wanted { after, begun, ..Wanted::default() };
+            let wanted = match fresh {
+                Some(fresh) => Wanted { after: Some(fresh.last_member), ..Wanted::default() },
+                None => salvage(writer, members.as_deref()).map_err(unusable)?,
+            };
             Ok((self.request(&wanted).await?, wanted))
         });
         // A refusal leaves no mark on an intact release.
@@ -170,6 +172,16 @@ impl Transfer<'_> {
             unpacked => Ok(unpacked.map_err(|error| broke_off(&error))?),
         }
     }
+}
+
+/// Puts the lists in order, and finds where the download continues.
+fn salvage(writer: &Writer, members: Option<&[Member]>) -> io::Result<Wanted> {
+    let lists = Lists::read(writer.directory(), members)?;
+    let (after, begun) = (lists.last(), partial_member(writer.directory(), &lists)?);
+    if members.is_some() {
+        lists.write(writer, None)?;
+    }
+    Ok(Wanted { after, begun, ..Wanted::default() })
 }
 
 pub(super) fn query(Wanted { after, begun, again, .. }: &Wanted) -> String {

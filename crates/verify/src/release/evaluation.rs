@@ -186,7 +186,7 @@ impl Stated {
     }
 
     /// The same, without decoding an attached key that `verifier` has decoded before.
-    fn facts_knowing(
+    pub(super) fn facts_knowing(
         Attested { statement, attached }: &Attested<'_>,
         verifier: Option<&crate::verifier::Verifier>,
     ) -> Option<(Uuid, Facts)> {

@@ -7,12 +7,10 @@ mod lookup;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
-use attestry_proof::cose::SignedStatement;
 use attestry_proof::manifest::Manifest;
-use attestry_proof::payload::Payload;
 use attestry_proof::payload::effort::{EffortBasis, Occupation, OnTheJob, Seniority};
 use attestry_proof::payload::release::Release;
-use attestry_proof::release::{Facts, LINE_BYTES, MemberList, MemberOpenings, SignedFacts};
+use attestry_proof::release::{Facts, LINE_BYTES, MemberList, MemberOpenings};
 use attestry_proof::size::LeafIndex;
 use serde::Serialize;
 use uuid::Uuid;
@@ -450,13 +448,16 @@ impl Pairs {
             tally.fault(ReleaseFault::File { path, fault: FileFault::SymbolicLink });
             return Checked { pair: None, findings: findings(tally) };
         }
-        let (row, verified) = self.row(found).unzip();
+        let statements = attested(found);
+        let facts = statements.iter().map(|it| Stated::facts_knowing(it, Some(&self.verifier)));
+        let facts = Vec::from_iter(facts.flatten().map(|(_, facts)| facts));
+        let (row, verified) = self.row(found, &facts).unzip();
         let scan = Scan { verified: verified.as_deref().unwrap_or_default(), ..self.scan(&tally) };
-        let openings = scan.alone(found);
+        let openings = scan.alone(found, &statements);
         let is_sound =
             if self.handling.is_strict { tally.is_clean() } else { !tally.has_other_than(EXTRA) };
         let pair = match (openings.filter(|_| is_sound), row) {
-            (Some(openings), Some(row)) => Some((self.pair(&openings, &found.statements), row)),
+            (Some(openings), Some(row)) => Some((self.pair(&openings, &facts), row)),
             (Some(_), None) => {
                 tally.fault(ReleaseFault::File { path, fault: FileFault::Unsteady });
                 None
@@ -468,14 +469,15 @@ impl Pairs {
 
     /// The task of a member that may be used, and the files of its request that need not be read again. `None` if one
     /// of those is damaged.
-    fn row(&self, found: &Found) -> Option<(TaskRow, Vec<String>)> {
+    fn row(&self, found: &Found, facts: &[Facts]) -> Option<(TaskRow, Vec<String>)> {
         let openings = MemberOpenings::parse_line(&found.openings).ok()?;
         if openings.check(&found.member).is_err()
             || self.words.against(openings.submission).is_some()
         {
             return None;
         }
-        let (stated, mut read) = (Stated::of(&attested(found), Some(&self.verifier)), Vec::new());
+        let (mut stated, mut read) = (Stated::default(), Vec::new());
+        facts.iter().for_each(|it| stated.add(it));
         let mut row = self.set.row_noting(&openings, &stated, &mut read);
         row.narrow(|purpose| self.words.allows(openings.submission, purpose));
         // A strict reading also looks for hard links.
@@ -484,9 +486,9 @@ impl Pairs {
     }
 
     /// Of verified lists and statements.
-    fn pair(&self, openings: &MemberOpenings, statements: &[Vec<u8>]) -> Pair {
+    fn pair(&self, openings: &MemberOpenings, facts: &[Facts]) -> Pair {
         let submission = openings.submission;
-        let (occupation, effort) = statements.iter().rev().find_map(|it| effort(it)).unzip();
+        let (occupation, effort) = facts.iter().rev().find_map(effort).unzip();
         Pair {
             submission,
             request: self.files(submission, &openings.request),
@@ -563,18 +565,8 @@ fn read_members(directory: &Path, tally: &Tally) -> MemberList {
     members
 }
 
-/// What a statement says about effort, if it does: by its payload where that is attached, else by its facts.
-pub(super) fn effort(bytes: &[u8]) -> Option<(Occupation, PairEffort)> {
-    let (statement, attachments) = SignedStatement::parse(bytes).ok()?;
-    let facts = match attachments.payload {
-        Some(payload) => {
-            let payload =
-                Payload::read(&payload, statement.header().content_type.is_sealed()).ok()?;
-            Facts::of(&payload)?
-        }
-        None => SignedFacts::attached_to(bytes).ok()??.facts,
-    };
-    let Facts::Effort { occupation: code, seniority, minutes, basis, on_the_job } = facts else {
+pub(super) fn effort(facts: &Facts) -> Option<(Occupation, PairEffort)> {
+    let Facts::Effort { occupation: code, seniority, minutes, basis, on_the_job } = *facts else {
         return None;
     };
     let title = occupation_title(code).parse().ok()?;

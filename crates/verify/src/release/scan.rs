@@ -192,9 +192,10 @@ impl Scan<'_> {
         match job {
             Job::Members(members) => {
                 for (found, is_read) in members {
+                    let statements = attested(&found);
                     let _files = match is_read {
-                        true => self.member(&found, queue, buffer),
-                        false => self.lists(&found, &attested(&found), false),
+                        true => self.member(&found, &statements, queue, buffer),
+                        false => self.lists(&found, &statements, false),
                     };
                     self.progress.member();
                 }
@@ -207,9 +208,13 @@ impl Scan<'_> {
     }
 
     /// Verifies one member on this thread; answers with its files if their lists are the released ones.
-    pub(super) fn alone(&self, found: &Found) -> Option<Arc<MemberOpenings>> {
+    pub(super) fn alone(
+        &self,
+        found: &Found,
+        statements: &[Attested<'_>],
+    ) -> Option<Arc<MemberOpenings>> {
         let (queue, mut buffer) = (Queue::new(1), Buffer::new());
-        let openings = self.member(found, &queue, &mut buffer.0);
+        let openings = self.member(found, statements, &queue, &mut buffer.0);
         queue.close();
         queue.work(|job| self.work(job, &queue, &mut buffer.0));
         openings
@@ -253,10 +258,11 @@ impl Scan<'_> {
     fn member(
         &self,
         found: &Found,
+        statements: &[Attested<'_>],
         queue: &Queue<Job>,
         buffer: &mut [u8],
     ) -> Option<Arc<MemberOpenings>> {
-        let (member, statements) = (&found.member, &attested(found));
+        let member = &found.member;
         let openings = self.lists(found, statements, true)?;
         let submission = member.submission;
         self.tally.members.fetch_add(1, Ordering::Relaxed);

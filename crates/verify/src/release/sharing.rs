@@ -28,8 +28,10 @@ const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(10);
 const OBVIOUSLY_STALE: Duration = Duration::from_secs(600);
 /// The time between two reports of a wait.
 const REPORT_INTERVAL: Duration = Duration::from_secs(10);
-/// Every completed write replaces at least one of these files, and `SHA256SUMS` last.
-const STAMPED: [&str; 5] = [MEMBERS, OPENINGS, ATTESTATIONS, CHECKPOINT, "SHA256SUMS"];
+/// Every completed write replaces this file last.
+const SUMS: &str = "SHA256SUMS";
+/// Writers of earlier versions take no lock, so only these files show that one is at work.
+const STAMPED: [&str; 4] = [MEMBERS, OPENINGS, ATTESTATIONS, CHECKPOINT];
 
 /// The contents of a lock file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -167,6 +169,7 @@ type FileStamp = (u64, Option<SystemTime>, Option<Inode>);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Version {
     writer: Option<Holder>,
+    sums: Option<FileStamp>,
     stamps: [Option<FileStamp>; STAMPED.len()],
 }
 
@@ -174,7 +177,9 @@ impl Version {
     /// The current version, even if it is being written.
     pub(crate) fn of(directory: &Path) -> Self {
         let writer = read_holder(&directory.join(LOCK)).filter(|it| it.is_writing);
-        Self { writer, stamps: STAMPED.map(|name| stamp(&directory.join(name))) }
+        let stamps =
+            STAMPED.map(|name| fs::metadata(directory.join(name)).ok().as_ref().map(stamp));
+        Self { writer, sums: fresh_stamp(&directory.join(SUMS)), stamps }
     }
 
     /// The version once no live process is writing; `None` if the wait is cancelled.
@@ -204,11 +209,14 @@ impl Version {
     }
 }
 
+fn stamp(metadata: &fs::Metadata) -> FileStamp {
+    (metadata.len(), metadata.modified().ok(), Inode::of(metadata))
+}
+
 /// Opening the file makes an NFS client ask the server, instead of its cache of attributes.
-fn stamp(path: &Path) -> Option<FileStamp> {
+fn fresh_stamp(path: &Path) -> Option<FileStamp> {
     let file = path.is_file().then(|| File::open(path).ok()).flatten()?;
-    let metadata = file.metadata().ok()?;
-    Some((metadata.len(), metadata.modified().ok(), Inode::of(&metadata)))
+    file.metadata().ok().as_ref().map(stamp)
 }
 
 /// The version of a single file that is replaced as a whole.
@@ -217,6 +225,6 @@ pub(super) struct FileVersion(Option<FileStamp>);
 
 impl FileVersion {
     pub(super) fn of(path: Option<&Path>) -> Self {
-        Self(path.and_then(stamp))
+        Self(path.and_then(fresh_stamp))
     }
 }

@@ -214,7 +214,9 @@ pub(super) fn check_front_matter(directory: &Path, tally: &Tally) {
 fn fits_short(line: &[u8], member: &MemberOpenings, statements: Option<&[Attested<'_>]>) -> bool {
     let task = match statements {
         Some(statements) => {
-            let stated = statements.iter().rev().find_map(|it| effort(it.statement));
+            let mut facts =
+                statements.iter().rev().filter_map(|it| Stated::facts_knowing(it, None));
+            let stated = facts.find_map(|(_, facts)| effort(&facts));
             let stated = stated.as_ref();
             Task::new(member, stated.map(|(work, took)| (work.code.as_str(), took.minutes)))
         }
