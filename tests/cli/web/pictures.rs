@@ -195,6 +195,7 @@ const CONTENT: &[(&str, &[&str])] = &[
             "Values replaced or removed",
             "Disclosures and consent",
             "Declaration",
+            "request/rubric/criteria.txt (contains text that you typed or pasted)",
         ],
     ),
     (

@@ -254,7 +254,9 @@ fn first_submission(site: &Site, scene: &Scene) -> Signed {
     site.is_sound("submit-employer");
     leave(site, "employer", "About this work");
     consent(site);
+    site.browser.click("#for-consumers > summary");
     site.is_sound("submit-check");
+    site.browser.click("#for-consumers > summary");
     let signed = sign(site, [6, 30 + 1, 1000 + RUBRIC_WORDS]);
     site.is_sound("submit-done");
     signed
