@@ -141,6 +141,22 @@ async fn a_client_secret_gets_one_token_for_many_connections_and_recovers_from_r
 }
 
 #[tokio::test]
+async fn a_cached_token_that_was_revoked_is_replaced_without_a_failed_delivery() {
+    let mut scene = Scene::start().await;
+    let courier = scene.courier(&format!("{CLIENT}scope = 'mail'")).unwrap();
+    scene.responds(json!({ "access_token": "revoked", "expires_in": 3599 }));
+    scene.send(&courier).await.unwrap_err();
+    assert_eq!(scene.sent("scope").len(), 1, "a new token that is rejected is not tried again");
+
+    scene.responds(json!({ "access_token": "valid.once", "expires_in": 3599 }));
+    scene.send(&courier).await.unwrap();
+    scene.responds(json!({ "access_token": "valid", "expires_in": 3599 }));
+    scene.send(&courier).await.unwrap();
+    assert_eq!(scene.sent("scope").len(), 3);
+    scene.mail.stop().await;
+}
+
+#[tokio::test]
 async fn a_refresh_token_is_replaced_by_the_one_that_the_endpoint_returns() {
     let mut scene = Scene::start().await;
     scene.write("refresh", "first\n");

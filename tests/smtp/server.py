@@ -20,6 +20,8 @@ from email import message_from_bytes, policy
 from aiosmtpd.smtp import SMTP, AuthResult, LoginPassword
 
 LIVES = 900
+# A token with the suffix `.once` is revoked by its first use.
+SPENT_TOKENS = set()
 
 
 def tell(what):
@@ -32,7 +34,10 @@ class Handler:
     async def auth_XOAUTH2(self, server, args):
         user, bearer, *_ = base64.b64decode(args[1]).split(b"\x01")
         login = LoginPassword(user.removeprefix(b"user="), bearer.removeprefix(b"auth=Bearer "))
-        is_known = [it.decode() for it in login] == sys.argv[3:]
+        user, token = (it.decode() for it in login)
+        is_known = [user, token.removesuffix(".once")] == sys.argv[3:] and token not in SPENT_TOKENS
+        if token.endswith(".once"):
+            SPENT_TOKENS.add(token)
         # Google describes the error in a challenge before it refuses; Microsoft refuses at once.
         if not is_known and login.password.startswith(b"ya29."):
             await server.challenge_auth('{"status":"401"}')

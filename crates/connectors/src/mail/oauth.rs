@@ -33,16 +33,27 @@ struct Issued {
     refresh_token: Option<Zeroizing<String>>,
 }
 
+impl Issued {
+    fn is_usable(&self) -> bool {
+        self.requested_at.elapsed() < self.usable_for
+    }
+}
+
 impl TokenCache {
     /// An access token for these settings. The error holds no secret.
     pub(super) async fn get(&self, settings: &OAuthSettings) -> Result<Zeroizing<String>, String> {
         let mut cached = self.0.lock().await;
         let current = cached.as_ref().filter(|it| it.settings == *settings);
-        if let Some(issued) = current.filter(|it| it.requested_at.elapsed() < it.usable_for) {
+        if let Some(issued) = current.filter(|it| it.is_usable()) {
             return Ok(issued.access_token.clone());
         }
         let issued = request(settings, current.and_then(|it| it.refresh_token.clone())).await?;
         Ok(cached.insert(issued).access_token.clone())
+    }
+
+    /// Whether the next connection may reuse a token.
+    pub(super) async fn has_token(&self) -> bool {
+        self.0.lock().await.as_ref().is_some_and(Issued::is_usable)
     }
 
     /// Makes the next connection ask for a new token.

@@ -34,6 +34,7 @@ use super::{
 const CONNECT_MAX: Duration = Duration::from_secs(20);
 /// Longest time for one message.
 const SEND_MAX: Duration = Duration::from_secs(60);
+const TOKEN_REJECTED: &str = "the mail server rejected the OAuth token";
 const TIMED_OUT: &str = "the mail server timed out";
 const UNREACHABLE: &str = "cannot connect to the server";
 /// How a certificate begins in PEM (RFC 7468 §5.1).
@@ -210,16 +211,27 @@ impl Courier {
 
     async fn connect(&self) -> Result<AsyncSmtpConnection, String> {
         let opening = async {
-            let mut connection = self.open().await?;
-            if self.settings.security == Security::Starttls
-                && let Some(tls) = self.tls.clone()
-            {
-                connection.starttls(tls, &self.hello).await.map_err(|error| problem(&error))?;
+            let had_token = self.tokens.has_token().await;
+            match self.open_and_sign_in().await {
+                // A provider can revoke a token before it expires. The second attempt gets a new one.
+                Err(problem) if had_token && problem.starts_with(TOKEN_REJECTED) => {
+                    self.open_and_sign_in().await
+                }
+                opened => opened,
             }
-            self.sign_in(&mut connection).await?;
-            Ok(connection)
         };
         timeout(SEND_MAX, opening).await.unwrap_or_else(|_| Err(TIMED_OUT.into()))
+    }
+
+    async fn open_and_sign_in(&self) -> Result<AsyncSmtpConnection, String> {
+        let mut connection = self.open().await?;
+        if self.settings.security == Security::Starttls
+            && let Some(tls) = self.tls.clone()
+        {
+            connection.starttls(tls, &self.hello).await.map_err(|error| problem(&error))?;
+        }
+        self.sign_in(&mut connection).await?;
+        Ok(connection)
     }
 
     async fn sign_in(&self, connection: &mut AsyncSmtpConnection) -> Result<(), String> {
@@ -250,7 +262,7 @@ impl Courier {
         if error.is_client() || error.is_permanent() {
             let code = Refusal::of(&error).map(|it| format!(" ({it})")).unwrap_or_default();
             return Err(format!(
-                "the mail server rejected the OAuth token{code}; check the scope, and the client's permission for the mailbox"
+                "{TOKEN_REJECTED}{code}; check the scope, and the client's permission for the mailbox"
             ));
         }
         Err(problem(&error))
