@@ -179,6 +179,9 @@ fn show(applied: &Recovered, output: &Output) {
         ("releases of legal holds", applied.hold_releases),
         ("revoked or rotated keys", applied.revocations),
         ("enrolled keys, without names", applied.enrollments),
+        ("suspended keys", applied.suspended_keys),
+        ("reinstated keys", applied.reinstated_keys),
+        ("sign-in requirements", applied.sign_in_requirements),
         ("erasures", applied.erasures),
     ] {
         output.row(name, count, 0);

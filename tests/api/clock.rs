@@ -181,7 +181,7 @@ pub async fn back_up(server: &Server) {
 }
 
 /// Loses the data directory, and continues from that backup under a new name.
-pub async fn restored(server: Server) -> Server {
+pub async fn restored(server: Server) -> (Server, restore::Restored) {
     const SUCCESSOR: &str = "log.test/successor";
     let (admin, ahead) = (server.admin.clone(), Arc::clone(&server.clock_ahead));
     let directory = crate::api::support::stopped(server).await;
@@ -198,9 +198,9 @@ pub async fn restored(server: Server) -> Server {
         accepts_damage: false,
         unnamed: &[],
     };
-    Box::pin(restore::restore(&request, Backends::default())).await.unwrap();
+    let report = Box::pin(restore::restore(&request, Backends::default())).await.unwrap();
     AUDIENCE.set(SUCCESSOR);
-    Server { admin, ..serve(directory, ahead, None, &POLICIES).await }
+    (Server { admin, ..serve(directory, ahead, None, &POLICIES).await }, report)
 }
 
 async fn serve(

@@ -57,6 +57,15 @@ pub struct Recovered {
     pub revocations: u64,
     /// Keys enrolled. Their holders' names and addresses are lost.
     pub enrollments: u64,
+    /// Keys that single sign-on had suspended.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub suspended_keys: u64,
+    /// Keys that single sign-on had reinstated.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub reinstated_keys: u64,
+    /// Programs whose requirement of a recent sign-in was set, changed or removed.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub sign_in_requirements: u64,
     /// Erasure orders.
     pub erasures: u64,
     /// Submissions that are suspended until a legal officer releases them.
@@ -156,7 +165,7 @@ impl Service {
         let (released, restored) = (releases::journaled(lost), LeafIndex(succession.size));
         Box::pin(self.legal.restore_organizations(lost)).await?;
         self.restate((lost, &released, restored), &mut recovered, &mut doubtful).await?;
-        Box::pin(self.identity.restore_access_changes(lost)).await?;
+        Box::pin(self.identity.restore_access_changes(lost, &mut recovered)).await?;
         (recovered.lost_releases, recovered.lost_submissions) =
             Box::pin(self.record_lost_work(lost, &released, restored)).await?;
         Box::pin(self.ban_again(lost, restored, &mut doubtful)).await?;

@@ -36,7 +36,7 @@ impl World {
         }
         self.settle().await;
         self.release_for(PILOT, Purpose::Training).await;
-        self.server = Box::pin(clock::restored(self.server)).await;
+        self.server = Box::pin(clock::restored(self.server)).await.0;
 
         let lost = self.facts.submissions.pop().unwrap();
         for (it, before) in self.facts.submissions.iter_mut().zip(copies) {

@@ -232,7 +232,12 @@ async fn a_restore_keeps_suspensions_and_the_requirement_and_an_erasure_removes_
     require(&server, &server.admin, json!(8)).await.status(200);
 
     // It starts without a provider, which lifts no suspension.
-    let server = Box::pin(clock::restored(server)).await;
+    let (server, report) = Box::pin(clock::restored(server)).await;
+    let applied = report.applied.unwrap();
+    assert_eq!(
+        (applied.suspended_keys, applied.reinstated_keys, applied.sign_in_requirements),
+        (1, 1, 1)
+    );
     let found = status(&server).await;
     assert_eq!(
         (&found["suspended"], &found["within_hours"]),

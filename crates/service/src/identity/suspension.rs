@@ -20,6 +20,7 @@ use crate::{
         restrictions::{Restriction, is_staff_role},
         safeguards::Safeguard,
     },
+    recovery::Recovered,
 };
 
 /// Ninety days.
@@ -338,6 +339,7 @@ impl IdentityService {
     pub(crate) async fn restore_access_changes(
         &self,
         journal: &[Safeguard],
+        recovered: &mut Recovered,
     ) -> Result<(), ServiceError> {
         let mut of_keys = BTreeMap::new();
         let mut of_programs = BTreeMap::new();
@@ -354,6 +356,13 @@ impl IdentityService {
         let last = of_keys.into_values().chain(of_programs.into_values());
         let lost =
             Vec::from_iter(last.filter(|it| !self.kernel.restrictions.is_in_effect(it)).cloned());
+        for change in &lost {
+            match change {
+                AccessChange::KeySuspended { .. } => recovered.suspended_keys += 1,
+                AccessChange::KeyReinstated { .. } => recovered.reinstated_keys += 1,
+                AccessChange::SignInRequired { .. } => recovered.sign_in_requirements += 1,
+            }
+        }
         self.log_access_changes(lost).await
     }
 }
