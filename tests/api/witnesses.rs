@@ -119,6 +119,32 @@ async fn witnesses_that_are_asked_at_different_times_sign_the_same_checkpoint() 
 }
 
 #[tokio::test]
+async fn a_witness_cosigns_although_its_second_key_is_asked_at_the_same_time() {
+    let (server, witness) = (Server::start().await, Witness::start("one.example", Manner::Honest));
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(file.path(), quorum(&[&witness], 1)).unwrap();
+    let settings = WitnessSettings::read(file.path(), Duration::ZERO).unwrap();
+    let asked = attestry::witness::Witness::all(settings).unwrap().remove(0);
+    let (log, policy) = (server.service.log(), demands(&server, &[&witness], 1));
+    witness.know(log.verifier_key());
+    let cosign_more = async || {
+        grow(&server).await;
+        log.checkpoint_beyond(TreeSize(server.size().0 - 1)).await;
+        server.service.cosign_due(&asked, &mut Attempts::default()).await.unwrap();
+    };
+    cosign_more().await;
+    witness.forget();
+    witness.turn(Manner::TwoKeys);
+    cosign_more().await;
+
+    assert_eq!(witness.conflicts(), 2);
+    let listed = server.get("/api/v1/cosignatures").send().await.status(200).json();
+    assert_eq!(listed.as_array().unwrap().len(), 2, "{listed}");
+    let path = format!("/api/v1/cosignatures/{}/checkpoint", listed[0]["size"]);
+    policy.evaluate(&server.get(path).send().await.status(200).body).unwrap();
+}
+
+#[tokio::test]
 async fn the_witnessed_prefix_has_a_cosigned_checkpoint_that_is_renewed() {
     let (server, witness) = (clock::start().await, Witness::start("one.example", Manner::Honest));
     let (log, policy) = (server.service.log(), demands(&server, &[&witness], 1));

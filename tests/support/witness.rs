@@ -34,6 +34,8 @@ use tokio::runtime::Runtime;
 pub enum Manner {
     /// As the specification has it.
     Honest,
+    /// Honestly, but after each conflict it cosigns that checkpoint with a second key before the next request.
+    TwoKeys,
     /// With a signature by another key under its own name.
     Forged,
     /// As if it had seen more than there is.
@@ -134,7 +136,9 @@ pub fn quorum(witnesses: &[&Witness], least: usize) -> String {
 async fn answer(memory: Arc<Mutex<Memory>>, request: Bytes) -> Response {
     let manner = memory.lock().unwrap().manner;
     match manner {
-        Manner::Honest | Manner::Forged => memory.lock().unwrap().add_checkpoint(&request),
+        Manner::Honest | Manner::TwoKeys | Manner::Forged => {
+            memory.lock().unwrap().add_checkpoint(&request)
+        }
         Manner::Ahead => conflict(TreeSize(1 << 40)),
         Manner::Rubbish => "<html>It works!</html>".into_response(),
         Manner::Silent => std::future::pending().await,
@@ -172,6 +176,9 @@ impl Memory {
         let (size, seen) = self.newest();
         if old != size {
             self.conflicts += 1;
+            if self.manner == Manner::TwoKeys {
+                self.seen.push((new, root));
+            }
             return conflict(size);
         }
         if verify_consistency(size, &seen, new, &root, &proof).is_err() {
