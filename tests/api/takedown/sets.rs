@@ -438,29 +438,36 @@ async fn only_a_pack_for_legal_has_a_held_draft_whose_erasure_is_ordered() {
     export("legal").await.status(200);
 }
 
+/// If the database answers without delay, one poll can take the erasure past the point of no return before the hold is sent.
+/// Such an attempt proves nothing, so it is repeated.
 #[tokio::test]
 async fn a_hold_that_comes_during_the_search_for_copies_stops_the_erasure() {
-    let office = Office::on(crate::api::clock::start().await).await;
-    let (work, scene @ Scene { server, .. }) =
-        (cleared(&office, new_id(), &[b'm'; 5000]).await, &office.scene);
-    let case = scene.objected_to(&lines(&[work.id])).await;
-    let safeguards = || server.service.log().journal().safeguards().unwrap().len();
-    let (before, mut erasing) = (safeguards(), Box::pin(server.service.follow_cases()));
-    // The search ends by journaling its bans.
-    tokio::select! {
-        biased;
-        _ = &mut erasing => panic!("it ended first"),
-        () = std::future::poll_fn(|_| if safeguards() > before { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }) => {}
+    for _ in 0..5 {
+        let office = Office::on(crate::api::clock::start().await).await;
+        let (work, scene @ Scene { server, .. }) =
+            (cleared(&office, new_id(), &[b'm'; 5000]).await, &office.scene);
+        let case = scene.objected_to(&lines(&[work.id])).await;
+        let safeguards = || server.service.log().journal().safeguards().unwrap().len();
+        let (before, mut erasing) = (safeguards(), Box::pin(server.service.follow_cases()));
+        // The search ends by journaling its bans.
+        tokio::select! {
+            biased;
+            _ = &mut erasing => continue,
+            () = std::future::poll_fn(|_| if safeguards() > before { std::task::Poll::Ready(()) } else { std::task::Poll::Pending }) => {}
+        }
+        let mut erasing = Box::pin(futures_util::future::maybe_done(erasing));
+        hold_program_during(scene, erasing.as_mut(), Duration::from_secs(2)).await;
+        let was_in_time = server.service.log().journal().records().unwrap().is_empty();
+        erasing.as_mut().await;
+        erasing.as_mut().take_output().unwrap().unwrap();
+        if was_in_time {
+            let expected = json!({ "is_running": true, "total": 1, "ordered": 1, "searched": 1, "erased": 0, "held": 1, "failed": [] });
+            assert_eq!(progress(scene, case).await, expected);
+            assert_eq!(server.service.vault().not_destroyed(&[work.id]).await.unwrap(), [work.id]);
+            return;
+        }
     }
-    hold_program_during(scene, erasing.as_mut(), Duration::from_secs(2)).await;
-    assert!(
-        server.service.log().journal().records().unwrap().is_empty(),
-        "the hold came after the point of no return"
-    );
-    erasing.await.unwrap();
-    let expected = json!({ "is_running": true, "total": 1, "ordered": 1, "searched": 1, "erased": 0, "held": 1, "failed": [] });
-    assert_eq!(progress(scene, case).await, expected);
-    assert_eq!(server.service.vault().not_destroyed(&[work.id]).await.unwrap(), [work.id]);
+    panic!("every hold came after the point of no return");
 }
 
 #[tokio::test]
