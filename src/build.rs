@@ -1,10 +1,6 @@
-//! Gives the program the same SQLite however it is installed.
-//!
-//! In a checkout, `.cargo/config.toml` passes our settings to `libsqlite3-sys`. `cargo install --git` and registry installs do not
-//! read that file, so this script compiles the same source with the same settings. The linker takes this copy first, and then
-//! needs nothing from the dependency's. Programs that use this crate as a library are not affected.
+//! Decides how the program is linked. Programs that use this crate as a library are not affected.
 
-use std::{env, path::Path};
+use std::{env, error::Error, path::Path};
 
 /// What `libsqlite3-sys` defines for the features that sqlx enables. `tests/install` compares the results.
 const DEFAULTS: &str = "SQLITE_CORE SQLITE_DEFAULT_FOREIGN_KEYS SQLITE_THREADSAFE SQLITE_USE_URI \
@@ -13,7 +9,26 @@ const ENABLED: &str = "API_ARMOR COLUMN_METADATA DBSTAT_VTAB FTS3 FTS3_PARENTHES
                        LOAD_EXTENSION MEMORY_MANAGEMENT RTREE STAT4 UNLOCK_NOTIFY";
 const FLAGS_VARIABLE: &str = "LIBSQLITE3_FLAGS";
 
-fn main() -> Result<(), Box<dyn std::error::Error>> {
+fn main() -> Result<(), Box<dyn Error>> {
+    link_debug_build_at_fixed_address()?;
+    link_our_sqlite()
+}
+
+/// An unoptimized program has hundreds of thousands of addresses, which the loader would relocate at every start. The tests
+/// start it thousands of times. Optimized builds stay position-independent, so their addresses are randomized.
+fn link_debug_build_at_fixed_address() -> Result<(), env::VarError> {
+    if env::var("PROFILE")? == "debug" && env::var("TARGET")?.ends_with("-linux-gnu") {
+        println!("cargo::rustc-link-arg-bins=-no-pie");
+    }
+    Ok(())
+}
+
+/// Gives the program the same SQLite however it is installed.
+///
+/// In a checkout, `.cargo/config.toml` passes our settings to `libsqlite3-sys`. `cargo install --git` and registry installs do not
+/// read that file, so this compiles the same source with the same settings. The linker takes this copy first, and then
+/// needs nothing from the dependency's.
+fn link_our_sqlite() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-env-changed={FLAGS_VARIABLE}");
     // With a system's SQLite, there is no source.
     let Some(source) = env::var_os("DEP_SQLITE3_INCLUDE") else { return Ok(()) };
