@@ -19,12 +19,10 @@ use std::{
 
 use attestry_client::failure::Failure;
 use attestry_platform::keys::file::create_private_directory;
+pub(crate) use attestry_verify::release::sharing::WORK;
 
 use self::{lock::Lock, saved::Saved};
 use crate::{Error, Progress, Warning, download::publish::publish};
-
-/// The folder in a release for files that are being written. Like the lock file, earlier verifiers ignore it.
-pub(crate) const WORK: &str = ".#attestry-work";
 
 /// The one process that may change a release's directory. If it is dropped between [`Self::begin`] and [`Self::finish`],
 /// its lock file stays to mark the directory as incomplete.

@@ -9,15 +9,13 @@ use std::{
 
 use attestry_client::failure::Failure;
 use attestry_platform::keys::file::create_private_directory;
-use attestry_verify::release::{ATTESTATIONS, OPENINGS, SUBMISSIONS, is_litter};
+use attestry_verify::release::{ATTESTATIONS, OPENINGS, SUBMISSIONS, is_litter, sharing::STAGING};
 use uuid::Uuid;
 
 use super::inventory::MemberFile;
 
 /// Suffix of the staging folder's name.
 const SUFFIX: &str = ".purge";
-/// Name of the folder inside a mount point.
-const INSIDE: &str = ".purge";
 /// Linux's mount table, one mount per line (proc(5)).
 const MOUNTS: &str = "/proc/self/mountinfo";
 /// Suffix of the marker file for an unconfirmed deletion.
@@ -42,7 +40,7 @@ impl Staging {
             directory.with_file_name(name)
         };
         let is_inside = is_mount_point(directory);
-        let path = if is_inside { directory.join(INSIDE) } else { beside(SUFFIX) };
+        let path = if is_inside { directory.join(STAGING) } else { beside(SUFFIX) };
         let staging = Self { path, unsigned: beside(UNSIGNED) };
         match staging.is_ours() {
             Ok(true) => Ok(staging),

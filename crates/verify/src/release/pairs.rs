@@ -24,7 +24,7 @@ use super::lines::Lines;
 use super::lists::{Found, Lists, Unreadable};
 use super::report::{ReleaseFinding, ReleaseReport};
 use super::scan::{Scan, attested};
-use super::sharing::{FileVersion, Version};
+use super::sharing::{FileVersion, STAGING, Version, WORK};
 use super::tally::{Progress, Tally};
 use super::words::Words;
 use super::{
@@ -425,9 +425,15 @@ impl Pairs {
     }
 
     fn attribute_to_interruption(&self, found: &mut [ReleaseFinding]) {
-        if self.version.as_ref().is_some_and(Version::is_interrupted) {
-            for finding in found.iter_mut().filter(|it| it.is_damage() && it.code != EXTRA) {
+        if !self.version.as_ref().is_some_and(Version::is_interrupted) {
+            return;
+        }
+        for finding in found.iter_mut().filter(|it| it.is_damage()) {
+            if finding.code != EXTRA {
                 *finding = ReleaseFinding::interrupted(finding.submission.take());
+            } else if finding.path.as_deref().is_some_and(may_be_left_by_writer) {
+                // Like any extra file, it costs no member.
+                *finding = ReleaseFinding::interrupted(None);
             }
         }
     }
@@ -539,6 +545,14 @@ impl Pairs {
         let mut others = findings(tally);
         others.retain(|finding| !is_members(finding));
         others
+    }
+}
+
+/// Whether this is a writer's temporary file, or the folder of a member that is partly downloaded or purged.
+fn may_be_left_by_writer(path: &str) -> bool {
+    match path.split_once('/') {
+        Some((SUBMISSIONS, within)) => Uuid::try_parse(within).is_ok(),
+        _ => [WORK, STAGING].contains(&path) || path.ends_with(".part"),
     }
 }
 

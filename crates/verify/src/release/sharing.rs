@@ -18,6 +18,12 @@ use super::{ATTESTATIONS, CHECKPOINT, MEMBERS, OPENINGS};
 
 /// The lock file. Its name has the form of an editor's lock file, which earlier verifiers ignore.
 pub const LOCK: &str = ".#attestry-lock";
+/// The folder for files that are being written. Like the lock file, earlier verifiers ignore it.
+#[doc(hidden)]
+pub const WORK: &str = ".#attestry-work";
+/// The folder in which a purge stages removed files, if the release is a mount point.
+#[doc(hidden)]
+pub const STAGING: &str = ".purge";
 /// The length of the lock file. It is padded, so that one write replaces all of it.
 pub const LOCK_BYTES: usize = 1024;
 /// The time between two looks at the lock file.

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use attestry_proof::payload::status::SubmissionStatus;
 use attestry_verify::InputError;
-use attestry_verify::release::{Pairs, PairsError};
+use attestry_verify::release::{Pairs, PairsError, sharing};
 
 use crate::releases::{Released, TASKS};
 use crate::world::write;
@@ -136,6 +136,35 @@ fn an_extra_file_is_named_and_costs_no_member() {
     };
     let (submissions, codes) = read(&Released::new(), extras).unwrap();
     assert_eq!((submissions, codes), (TASKS.map(str::to_owned).to_vec(), vec!["file-extra"; 3]));
+}
+
+fn abandon(directory: &Path) {
+    write(directory, sharing::LOCK, br#"{ "token": "a", "is_writing": true, "has_ended": true }"#);
+}
+
+#[test]
+fn what_a_killed_writer_left_is_not_called_extra_but_a_users_file_is() {
+    let found = |is_abandoned: bool, name: &str| {
+        let (submissions, codes) = read(&Released::new(), |directory| {
+            write(directory, name, b"x");
+            if is_abandoned {
+                abandon(directory);
+            }
+        })
+        .unwrap();
+        assert_eq!(submissions, TASKS, "{name}");
+        codes
+    };
+    let begun = "submissions/5aecfa03-5a44-4d71-93c5-981aae853c4d/request/brief.txt";
+    for name in ["openings.jsonl.part", "members.jsonl.part", "SHA256SUMS.part", ".purge/a", begun]
+    {
+        assert_eq!(found(true, name), ["interrupted"], "{name}");
+        assert_eq!(found(false, name), ["file-extra"], "{name}");
+    }
+    let in_member = format!("submissions/{}/request/video.part", TASKS[0]);
+    for name in ["notes.txt", "submissions/mine/notes.txt", &in_member] {
+        assert_eq!(found(true, name), ["file-extra"], "{name}");
+    }
 }
 
 #[test]
