@@ -133,7 +133,7 @@ def recall_from_a_new_release(withdrawn):
     assert in_python(f"result = {client}.purge('release-by-python')")["removed"] == [withdrawn]
 
 
-def recall_from_the_earlier_release(submission):
+def recall_from_the_earlier_release(submission, amended):
     """A release that was downloaded before the upgrade goes on working with the released tools."""
     shutil.copytree("earlier", "earlier-by-new")
     by(OLD, "cara", "withdraw", submission, "--purpose", "evaluation", "--yes")
@@ -144,9 +144,18 @@ def recall_from_the_earlier_release(submission):
 
     until("the recall", is_recalled)
     verify("earlier")
-    assert by(NEW, "lab", "purge", "earlier-by-new")["removed"] == [submission]
-    verify("earlier-by-new")
     assert in_python("result = attestry.verify_dir('earlier', 'admin.pem.log')")
+
+    # The current purge also takes a replaced version out of use, and deletes it after the next export.
+    purged = by(NEW, "lab", "purge", "earlier-by-new")
+    assert (purged["removed"], purged["cleared_anew"]) == ([submission], [amended]), purged
+    [release] = verify("earlier-by-new", code=1)["releases"]
+    # The first release's verifier expects a suspended member to stay in the list of tasks.
+    expected = {("not-cleared", amended), *([] if READS_FACTS else [("file-changed", "tasks.jsonl")])}
+    assert {(it["code"], it["submission"] or it["path"]) for it in release["findings"]} == expected, release
+    by(NEW, "lab", "release", "export", "pilot", "0", "earlier-by-new", code=1)
+    assert by(NEW, "lab", "purge", "earlier-by-new")["removed"] == [amended]
+    verify("earlier-by-new")
 
 
 def erase(submission, owner):
@@ -199,7 +208,7 @@ def work_side_by_side(creator, first, second):
     anonymized, withdrawn, flagged = submit_side_by_side(first)
     recall_from_a_new_release(withdrawn)
     if creator == OLD:
-        recall_from_the_earlier_release(second)
+        recall_from_the_earlier_release(second, first)
     case = erase(anonymized, "carl")
     if VERSION > 1:
         verify_certificate(case)
