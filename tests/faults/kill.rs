@@ -22,8 +22,6 @@ use crate::faults::support::{
     Author, Numbers, ServiceProcess, Statement, Workshop, process, verify_receipt,
 };
 
-/// Times that the service is killed.
-const KILLS: u64 = 20;
 /// Connections that send at once.
 const CONNECTIONS: usize = 4;
 /// Longest time until the kill.
@@ -149,6 +147,11 @@ async fn enrol(service: &ServiceProcess, contractor: &Author) {
     assert_eq!(enrolled.key.thumbprint, contractor.signer.public_key().thumbprint().to_string());
 }
 
+/// Times that the service is killed.
+fn kills() -> u64 {
+    if crate::support::deep() { 20 } else { 6 }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn killing_the_service_loses_nothing_acknowledged() {
     let workshop = Workshop::default();
@@ -165,7 +168,7 @@ async fn killing_the_service_loses_nothing_acknowledged() {
         acknowledged: Vec::new(),
     };
     let mut numbers = Numbers(20);
-    for round in 0..KILLS {
+    for round in 0..kills() {
         let client = Arc::new(Client::new(&service.url).unwrap());
         witness.follow(&client).await;
         let killed = Arc::new(AtomicBool::new(false));
@@ -226,7 +229,7 @@ async fn finish(workshop: &Workshop, service: ServiceProcess, mut witness: Witne
     assert_eq!(positions.len(), all.len(), "two statements share a position");
     // Genesis, policy and two keys came before.
     assert_eq!(about.size, all.len() as u64 + 4, "something is logged that nobody sent");
-    assert!(all.len() as u64 > KILLS, "hardly anything was sent");
+    assert!(all.len() as u64 > kills(), "hardly anything was sent");
     let (status, report) = process::run(&["--json", "fsck", "--files"], &workshop.storage()).await;
     assert_eq!((status.code(), &report["clean"]), (Some(0), &true.into()), "{report}");
     assert_eq!(report["checked"]["signatures"], about.size);

@@ -431,7 +431,8 @@ fn fragments() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(300))]
+    // Each case loads the rules, which is slow. `--deep` raises the default.
+    #![proptest_config(ProptestConfig::with_cases(ProptestConfig::default().cases / 3))]
 
     #[test]
     fn arbitrary_policy_text_never_panics_and_allows_only_by_a_permit(

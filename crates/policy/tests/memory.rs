@@ -102,7 +102,8 @@ fn requests() -> impl Strategy<Value = AccessRequest<'static>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(20_000))]
+    // A wrong answer needs two similar requests, so this takes many cases. `--deep` raises the default.
+    #![proptest_config(ProptestConfig::with_cases(20 * ProptestConfig::default().cases))]
 
     #[test]
     fn a_remembered_decision_is_what_the_rules_say(request in requests()) {

@@ -107,6 +107,8 @@ fn spots(text: &str) -> Vec<Spot> {
 /// Kinds of places that had the word already, and where it was not found exactly once.
 #[derive(Default)]
 struct Planted {
+    /// Only one in this many kinds is tried.
+    one_in: usize,
     kinds: BTreeSet<(String, [String; 3])>,
     missed: Vec<String>,
 }
@@ -121,7 +123,8 @@ impl Planted {
             let text = std::str::from_utf8(content).expect("UTF-8");
             let part: String = name.chars().filter(|c| !c.is_ascii_digit()).collect();
             for (range, key) in spots(text) {
-                if !self.kinds.insert((part.clone(), key.clone())) {
+                let is_new = self.kinds.insert((part.clone(), key.clone()));
+                if !is_new || !self.kinds.len().is_multiple_of(self.one_in) {
                     continue;
                 }
                 let mut all = entries.clone();
@@ -141,8 +144,8 @@ impl Planted {
 }
 
 /// Plants the word in a document made by hand and in files that programs wrote.
-fn check(parts: &[(&str, &str)], file: &str, others: &[&str], least: usize) {
-    let (scanner, mut planted) = (looking(), Planted::default());
+fn check(parts: &[(&str, &str)], file: &str, others: &[&str], least: usize, one_in: usize) {
+    let (scanner, mut planted) = (looking(), Planted { one_in, ..Planted::default() });
     planted.plant(&scanner, file, &by_hand(parts));
     for name in others {
         planted.plant(&scanner, name, &on_disk(name));
@@ -171,25 +174,23 @@ fn a_word_is_missed_where_it_is_not() {
     assert_eq!(spots("<a b='c'><d>e</d><!--f--></a>").len(), 3);
 }
 
-#[test]
-fn anywhere_in_documents() {
-    let others = ["ooxml/hidden.docm", "ooxml/tracked.docx", "ooxml/office.docx"];
-    check(parts::DOCUMENT, "a.docx", &others, 400);
+fn check_each_format(one_in: usize) {
+    let documents = ["ooxml/hidden.docm", "ooxml/tracked.docx", "ooxml/office.docx"];
+    check(parts::DOCUMENT, "a.docx", &documents, 400, one_in);
+    let workbooks = ["ooxml/hidden.xlsx", "ooxml/linked.xlsx", "ooxml/office.xlsx"];
+    check(parts::WORKBOOK, "a.xlsx", &workbooks, 500, one_in);
+    let presentations = ["ooxml/hidden.pptx", "ooxml/office.pptx", "picture/cropped.pptx"];
+    check(parts::PRESENTATION, "a.pptx", &presentations, 500, one_in);
+    check(&[], "", &["legacy/text.odt", "legacy/sheet.ods", "legacy/slides.odp"], 500, one_in);
 }
 
 #[test]
-fn anywhere_in_workbooks() {
-    let others = ["ooxml/hidden.xlsx", "ooxml/linked.xlsx", "ooxml/office.xlsx"];
-    check(parts::WORKBOOK, "a.xlsx", &others, 500);
+fn in_a_sample_of_the_places_of_each_format() {
+    check_each_format(7);
 }
 
 #[test]
-fn anywhere_in_presentations() {
-    let others = ["ooxml/hidden.pptx", "ooxml/office.pptx", "picture/cropped.pptx"];
-    check(parts::PRESENTATION, "a.pptx", &others, 500);
-}
-
-#[test]
-fn anywhere_in_open_documents() {
-    check(&[], "", &["legacy/text.odt", "legacy/sheet.ods", "legacy/slides.odp"], 500);
+#[ignore = "a long sweep; tests/run --deep"]
+fn anywhere_in_each_format() {
+    check_each_format(1);
 }

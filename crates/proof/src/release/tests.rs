@@ -120,6 +120,7 @@ fn a_proof_shows_its_members_and_no_other() {
 /// A file of one of a million members is shown in less than 2 KiB, and a thousand together in at most 60 % of
 /// what a thousand proofs take.
 #[test]
+#[ignore = "hashes a million members; tests/run --deep"]
 fn proofs_of_a_large_release_are_small() {
     const MEMBERS: u64 = 1_000_000;
     let members = list(MEMBERS);
