@@ -149,3 +149,24 @@ fn a_rotated_password_needs_no_restart() {
         (invite().code == DONE).then_some(())
     });
 }
+
+/// Without keepalives, the sessions of a host that has crashed would keep a new process out for two hours.
+#[cfg(target_os = "linux")]
+#[test]
+fn the_server_soon_probes_every_idle_connection_of_the_service() {
+    const ESTABLISHED: &str = "01";
+    const KEEPALIVE_TIMER: &str = "02:";
+    let server = Server::start();
+    let _scene = Scene::with(&with(&[], &server.options("ledger")));
+    let local = format!("0100007F:{:04X}", server.port);
+    crate::support::wait::until("a short keepalive timer on each connection", || {
+        // The columns are those of proc_net(5), and timers are in hundredths of a second.
+        let sockets = fs::read_to_string("/proc/net/tcp").unwrap();
+        let rows = sockets.lines().map(|line| Vec::from_iter(line.split_whitespace()));
+        let accepted = rows.filter(|row| row[1] == local && row[3] == ESTABLISHED);
+        let timers =
+            accepted.map(|row| u64::from_str_radix(row[5].strip_prefix(KEEPALIVE_TIMER)?, 16).ok());
+        let timers = timers.collect::<Option<Vec<u64>>>()?;
+        (timers.len() >= 3 && timers.iter().all(|it| *it <= 1_000)).then_some(())
+    });
+}

@@ -197,6 +197,7 @@ impl Schedule {
         if is_silence {
             let resumes = async || self.observer.attest(&self.site).await.then_some(());
             crate::support::wait::eventually("writes to resume", resumes).await;
+            self.site.database.postgres().unwrap().proxy.expire_silent();
         }
         self.observer.check_reads(&self.site).await;
 

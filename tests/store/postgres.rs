@@ -87,6 +87,29 @@ async fn a_database_in_use_or_of_another_program_or_version_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_process_that_lost_its_sessions_stays_out_while_another_has_the_database() {
+    let case = async |was_node: bool, is_rival_node: bool| {
+        let (schema, directory) = (Schema::create(), tempfile::tempdir().unwrap());
+        let enter = async |is_node: bool| match is_node {
+            true => Database::join(&schema.address()).await.unwrap(),
+            false => Database::claim(&schema.address()).await.unwrap(),
+        };
+        let first = enter(was_node).await;
+        let audit = first.audit();
+        first.open(directory.path()).await.unwrap().close().await;
+        drop(first);
+
+        let rival = enter(is_rival_node).await;
+        let mut read = std::pin::pin!(audit.keys.orders_carried_out());
+        let early = tokio::time::timeout(std::time::Duration::from_secs(2), &mut read).await;
+        assert!(early.is_err(), "{was_node}, {is_rival_node}");
+        drop(rival);
+        read.await.unwrap();
+    };
+    tokio::join!(case(false, false), case(false, true), case(true, false));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_name_with_a_nul_is_not_found() {
     let engine = Postgres::fresh().await;
     let ledger = engine.open().await;

@@ -29,6 +29,7 @@ struct Shared {
     /// Whether the next commit begins a silence, and whether it still reaches the server.
     silences_at_commit: Mutex<Option<bool>>,
     silences: watch::Sender<()>,
+    expiries: watch::Sender<()>,
 }
 
 impl Proxy {
@@ -42,6 +43,7 @@ impl Proxy {
             loses_commit: AtomicBool::new(false),
             silences_at_commit: Mutex::new(None),
             silences: watch::Sender::new(()),
+            expiries: watch::Sender::new(()),
         };
         let shared = Arc::new(shared);
         let serving = Arc::clone(&shared);
@@ -74,6 +76,11 @@ impl Proxy {
         *self.shared.silences_at_commit.lock().unwrap() = Some(reaches_server);
     }
 
+    /// Ends the silent connections, as the server's keepalives do. Its Unix socket has none.
+    pub fn expire_silent(&self) {
+        self.shared.expiries.send_replace(());
+    }
+
     /// Whether one of these is still to happen.
     pub fn will_lose_commit(&self) -> bool {
         self.shared.loses_commit.load(Ordering::SeqCst)
@@ -92,7 +99,13 @@ async fn relay(mut client: TcpStream, shared: Arc<Shared>) -> io::Result<()> {
         tokio::select! {
             biased;
             _ = cuts.changed() => return Ok(()),
-            _ = silences.changed() => return cuts.changed().await.map_err(io::Error::other),
+            _ = silences.changed() => {
+                let mut expiries = shared.expiries.subscribe();
+                tokio::select! {
+                    _ = cuts.changed() => return Ok(()),
+                    _ = expiries.changed() => return Ok(()),
+                }
+            }
             read = client.read(&mut request) => {
                 let sent = &request[..read?];
                 if sent.is_empty() {

@@ -22,7 +22,10 @@ pub use self::{
     nodes::{Lease, Nodes, SharedState},
     schema::Contents,
 };
-use self::{failover::Watch, pools::Role};
+use self::{
+    failover::Watch,
+    pools::{Owner, Role},
+};
 use crate::{
     audit::{KeyringAudit, LedgerAudit},
     db::Pool,
@@ -84,8 +87,7 @@ pub struct Database {
     name: String,
     address: Arc<Address>,
     contents: Contents,
-    /// The ID of this process if it is one node of several.
-    node: Option<i64>,
+    owner: Owner,
     /// Keeps other processes out while no pool is connected. In a mutex only to be `Sync`.
     _claim: std::sync::Mutex<PgConnection>,
 }
@@ -116,32 +118,24 @@ impl Database {
         let mut connection = address.connect().await?;
         address.require_sessions(&mut connection).await?;
         schema::check_server(&mut connection).await?.map_err(unsuitable)?;
-        let is_free = match is_node {
-            true => pools::join(&mut connection).await?,
-            false => pools::claim(&mut connection).await?,
-        };
-        if !is_free {
+        let owner = Owner::choose(&mut connection, is_node).await?;
+        if !pools::enter(&mut connection, owner).await? {
             return Err(unsuitable(
-                "another Attestry process is using it; stop that process first",
+                "another Attestry process is using it; stop that process first. If its host has crashed or lost its connection, try again in a minute",
             ));
         }
         let contents = schema::contents(&mut connection).await?.map_err(unsuitable)?;
-        let mut node = None;
-        if is_node {
-            if contents == Contents::Log
-                && needs_upgrade(&mut connection).await?
-                && !pools::is_only_node(&mut connection).await?
-            {
-                return Err(unsuitable(
-                    "this version upgrades the schema; stop every node, then start one of this version first",
-                ));
-            }
-            // Above the range of table IDs, which are the keys of the write locks.
-            const ID: &str = "SELECT (random() * 9e15)::bigint + 4294967296";
-            node = Some(sqlx::query_scalar(ID).fetch_one(&mut connection).await?);
+        if is_node
+            && contents == Contents::Log
+            && needs_upgrade(&mut connection).await?
+            && !pools::is_only_node(&mut connection).await?
+        {
+            return Err(unsuitable(
+                "this version upgrades the schema; stop every node, then start one of this version first",
+            ));
         }
         let address = Arc::new(address.clone());
-        Ok(Self { name, address, contents, node, _claim: std::sync::Mutex::new(connection) })
+        Ok(Self { name, address, contents, owner, _claim: std::sync::Mutex::new(connection) })
     }
 
     /// Host and database name, without credentials.
@@ -168,9 +162,9 @@ impl Database {
         let (writer, readers) = (pool(Role::Ledger), pool(Role::Readers));
         let tokens = SpentTokens::new(pool(Role::Tokens));
         let mut nodes = None;
-        if let (Some(id), Pool::Postgres { pool, .. }) = (self.node, &readers) {
+        if let (Some(id), Pool::Postgres { pool, .. }) = (self.owner.node(), &readers) {
             let control =
-                pools::connections(&self.address, Role::Membership, self.node, Some(&watch));
+                pools::connections(&self.address, Role::Membership, self.owner, Some(&watch));
             nodes = Some(Nodes::register(id, control, pool.clone()).await?);
         }
         Ok(Stores {
@@ -197,7 +191,7 @@ impl Database {
     }
 
     async fn upgrade(&self) -> Result<(), StoreError> {
-        let pool = pools::connections(&self.address, Role::Ledger, self.node, None);
+        let pool = pools::connections(&self.address, Role::Ledger, self.owner, None);
         let upgraded = schema::upgrade(&pool.pool).await;
         pool.close().await;
         upgraded
@@ -205,8 +199,8 @@ impl Database {
 
     fn pool(&self, role: Role, watch: Option<&Arc<Watch>>) -> Pool {
         Pool::Postgres {
-            pool: pools::connections(&self.address, role, self.node, watch),
-            write_lock: role.write_lock(self.node.is_some()),
+            pool: pools::connections(&self.address, role, self.owner, watch),
+            write_lock: role.write_lock(self.owner.node().is_some()),
         }
     }
 }

@@ -6,6 +6,7 @@ use futures_util::FutureExt as _;
 use sqlx::{PgConnection, postgres::PgPoolOptions};
 
 use super::{Address, failover::Watch, session::Connections};
+use crate::fence::refusal;
 
 /// Calls an advisory lock function on the lock of a process that has the installation to itself (the first key is
 /// "ATTS"), or on the lock of nodes.
@@ -32,6 +33,14 @@ const SESSION: &str =
     "SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off';
      SET jit = off;";
 
+/// A session keeps its locks until the server ends it. By default, the server needs over two hours to notice that a client's
+/// host has crashed or lost its route, and no other process could start until then.
+const KEEPALIVE: &str =
+    "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 4";
+
+/// The same for a client that vanishes while an answer is on its way. This also ends a client that is slow to read one.
+const UNACKNOWLEDGED_TIMEOUT: &str = "SET tcp_user_timeout = '30s'";
+
 /// Every connection shares the installation's lock, so the claim outlasts a restart of the server. The timeout frees the
 /// write lock of a connection that went silent.
 const SOLE_SESSION: &str = concat!(
@@ -50,6 +59,63 @@ const NODE_SESSION: &str = concat!(
 const LOOKUPS: &str =
     "SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off;
     SET join_collapse_limit = 1; SET plan_cache_mode = force_generic_plan";
+
+/// Marks a session as one of the process with this ID. The first key follows those of `installation_lock`.
+const MARK_AS_OWN: &str = "SELECT pg_advisory_lock_shared(1096045653, $1)";
+
+/// Whether a session without that mark shares the lock of a sole process or, unless `$2` says that this is a node, that of nodes.
+const HAS_RIVAL: &str = "WITH held AS MATERIALIZED (SELECT * FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2
+        AND mode = 'ShareLock' AND granted AND database = (SELECT oid FROM pg_database WHERE datname = current_database()))
+    SELECT EXISTS (SELECT 1 FROM held WHERE (classid = 1096045651 OR classid = 1096045652 AND NOT $2)
+        AND objid = (SELECT oid FROM pg_namespace WHERE nspname = current_schema())
+        AND pid NOT IN (SELECT pid FROM held WHERE classid = 1096045653 AND objid = $1::oid))";
+
+/// The mark that all nodes share. That of a sole process is positive.
+const NODES_MARK: i32 = 0;
+
+/// The process that a session belongs to.
+#[derive(Clone, Copy)]
+pub(super) enum Owner {
+    /// It has the installation to itself.
+    Sole(i32),
+    /// It is one node of several.
+    Node(i64),
+}
+
+impl Owner {
+    pub(super) async fn choose(
+        connection: &mut PgConnection,
+        is_node: bool,
+    ) -> Result<Self, sqlx::Error> {
+        // Above the range of table IDs, which are the keys of the write locks.
+        const NODE: &str = "SELECT (random() * 9e15)::bigint + 4294967296";
+        const SOLE: &str = "SELECT (random() * 2e9)::int + 1";
+        match is_node {
+            true => sqlx::query_scalar(NODE).fetch_one(connection).await.map(Self::Node),
+            false => sqlx::query_scalar(SOLE).fetch_one(connection).await.map(Self::Sole),
+        }
+    }
+
+    pub(super) const fn node(self) -> Option<i64> {
+        match self {
+            Self::Sole(_) => None,
+            Self::Node(id) => Some(id),
+        }
+    }
+
+    const fn mark(self) -> i32 {
+        match self {
+            Self::Sole(id) => id,
+            Self::Node(_) => NODES_MARK,
+        }
+    }
+
+    /// Comes before a session takes the installation's lock.
+    async fn adopt(self, connection: &mut PgConnection) -> Result<(), sqlx::Error> {
+        run(connection, KEEPALIVE).await?;
+        sqlx::query(MARK_AS_OWN).bind(self.mark()).execute(connection).await.map(drop)
+    }
+}
 
 /// What a pool is for.
 #[derive(Clone, Copy)]
@@ -85,12 +151,12 @@ impl Role {
     }
 }
 
-/// A pool that connects on demand, and again after an outage. `node` is the ID of this process if it is one of several.
+/// A pool that connects on demand, and again after an outage.
 /// The pools of a service have a `watch`, which follows it through failovers.
 pub(super) fn connections(
     address: &Arc<Address>,
     role: Role,
-    node: Option<i64>,
+    owner: Owner,
     watch: Option<&Arc<Watch>>,
 ) -> Connections {
     let (reusing, admitting) = (watch.cloned(), watch.cloned());
@@ -123,7 +189,11 @@ pub(super) fn connections(
                 if let Some(watch) = watch {
                     watch.admit(connection).await?;
                 }
-                set_up(connection, settings, node).await
+                // A check reads whole tables, at its own pace.
+                if !matches!(role, Role::Audit) {
+                    run(connection, UNACKNOWLEDGED_TIMEOUT).await?;
+                }
+                set_up(connection, settings, owner).await
             }
             .boxed()
         })
@@ -134,11 +204,19 @@ pub(super) fn connections(
 async fn set_up(
     connection: &mut PgConnection,
     settings: &'static str,
-    node: Option<i64>,
+    owner: Owner,
 ) -> Result<(), sqlx::Error> {
+    owner.adopt(connection).await?;
     run(connection, SESSION).await?;
-    run(connection, if node.is_some() { NODE_SESSION } else { SOLE_SESSION }).await?;
-    if let Some(node) = node {
+    run(connection, if owner.node().is_some() { NODE_SESSION } else { SOLE_SESSION }).await?;
+    // While this process had no session, as in an outage, another one may have claimed the installation.
+    let has_rival = sqlx::query_scalar(HAS_RIVAL).bind(owner.mark()).bind(owner.node().is_some());
+    if has_rival.fetch_one(&mut *connection).await? {
+        return Err(refusal(
+            "another Attestry process has claimed the database; stop one of the two",
+        ));
+    }
+    if let Some(node) = owner.node() {
         let name = sqlx::query("SELECT set_config('attestry.node', $1, false)");
         name.bind(node.to_string()).execute(&mut *connection).await?;
     }
@@ -149,8 +227,20 @@ async fn run(connection: &mut PgConnection, statements: &'static str) -> Result<
     sqlx::Executor::execute(connection, sqlx::raw_sql(statements)).await.map(drop)
 }
 
+/// Takes the installation's lock that suits this owner, and returns whether it was free.
+pub(super) async fn enter(
+    connection: &mut PgConnection,
+    owner: Owner,
+) -> Result<bool, sqlx::Error> {
+    owner.adopt(connection).await?;
+    match owner {
+        Owner::Sole(_) => claim(connection).await,
+        Owner::Node(_) => join(connection).await,
+    }
+}
+
 /// Takes the installation's lock, unless another process has a connection.
-pub(super) async fn claim(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
+async fn claim(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
     const CLAIM: &str = concat!(
         "SET LOCAL lock_timeout = '3s';",
         installation_lock!("pg_advisory_xact_lock", sole),
@@ -161,7 +251,7 @@ pub(super) async fn claim(connection: &mut PgConnection) -> Result<bool, sqlx::E
 }
 
 /// Shares the installation with other nodes, unless a process has it to itself.
-pub(super) async fn join(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
+async fn join(connection: &mut PgConnection) -> Result<bool, sqlx::Error> {
     const JOIN: &str = concat!(
         "SET LOCAL lock_timeout = '3s';",
         installation_lock!("pg_advisory_xact_lock", sole),
