@@ -239,7 +239,7 @@ enum Command {
     Policy(policy::Command),
     /// Run benchmarks on this machine.
     #[command(subcommand)]
-    Bench(attestry_bench::Command),
+    Bench(attestry_bench::Benchmark),
     /// Print a completion script for a shell.
     Completions(completions::Arguments),
     /// Render a PDF page for the service.
@@ -314,7 +314,7 @@ pub fn run() -> ExitCode {
         Command::Backup(arguments) => backup::run(&arguments, &output),
         Command::Restore(arguments) => restore::run(&arguments, &output),
         Command::Policy(command) => policy::run(command, &output),
-        Command::Bench(command) => attestry_bench::run(command, &output),
+        Command::Bench(benchmark) => benchmark.run(&output),
         Command::Completions(shell) => Ok(completions::run(&shell, Arguments::command(), &output)),
         Command::DrawPage(arguments) => draw::run(&arguments),
         Command::Worker(arguments) => worker::run(&arguments),

@@ -45,7 +45,30 @@ use std::process::ExitCode;
 use attestry_client::failure::Failure;
 use attestry_terminal::Output;
 
-/// What to measure.
+/// What to measure. Add new benchmarks here, because other programs may match [`Command`] exhaustively.
+#[derive(clap::Subcommand)]
+#[non_exhaustive]
+pub enum Benchmark {
+    #[command(flatten)]
+    Basic(Command),
+    /// Search the log of fill-queue for a company, open the page of its case, and prove a status.
+    Matter(matter::Arguments),
+    /// Export a release into one directory from several processes at once, compared with one export.
+    Exports(exports::Arguments),
+}
+
+impl Benchmark {
+    /// Runs the benchmark.
+    pub fn run(self, output: &Output) -> Result<ExitCode, Failure> {
+        match self {
+            Self::Basic(command) => run(command, output),
+            Self::Matter(arguments) => matter::run(&arguments, output),
+            Self::Exports(arguments) => exports::run(&arguments, output),
+        }
+    }
+}
+
+/// A fixed set of benchmarks. [`Benchmark`] has all of them.
 #[derive(clap::Subcommand)]
 pub enum Command {
     /// Register statements over HTTP with a temporary service, and verify every receipt.
@@ -70,8 +93,6 @@ pub enum Command {
     Drafts(drafts::Arguments),
     /// Search a large log, as legal officers and reviewers do.
     Search(search::Arguments),
-    /// Search the log of fill-queue for a company, open the page of its case, and prove a status.
-    Matter(matter::Arguments),
     /// Search the contents of many documents, and measure the size of the index.
     Content(content::Arguments),
     /// Find edited copies of documents by example, and count what is missed or wrongly matched.
@@ -82,8 +103,6 @@ pub enum Command {
     Erase(erase::Arguments),
     /// Verify a release on disk, compared with `sha256sum` on the same files.
     Release(release::Arguments),
-    /// Export a release into one directory from several processes at once, compared with one export.
-    Exports(exports::Arguments),
     /// Verify transparent statements offline, on every core.
     Verify(verify::Arguments),
 }
@@ -102,13 +121,11 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::CombinedPack(arguments) => combined::run(&arguments, output),
         Command::Drafts(arguments) => drafts::run(&arguments, output),
         Command::Search(arguments) => search::run(&arguments, output),
-        Command::Matter(arguments) => matter::run(&arguments, output),
         Command::Content(arguments) => content::run(&arguments, output),
         Command::Similar(arguments) => similar::run(&arguments, output),
         Command::Takedown(arguments) => takedown::run(&arguments, output),
         Command::Erase(arguments) => erase::run(&arguments, output),
         Command::Release(arguments) => release::run(&arguments, output),
-        Command::Exports(arguments) => exports::run(&arguments, output),
         Command::Verify(arguments) => verify::run(&arguments, output),
     }
 }

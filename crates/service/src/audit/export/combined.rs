@@ -39,6 +39,9 @@ pub struct CombinedPack {
     pub(super) progress: progress::Shared,
 }
 
+// A released interface. A panic can leave only the progress half updated, and that is merely displayed.
+impl std::panic::RefUnwindSafe for CombinedPack {}
+
 impl CombinedPack {
     /// The number of submissions.
     #[must_use]
