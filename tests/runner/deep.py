@@ -48,7 +48,7 @@ def _sweeps(checks: Checks) -> list[Step]:
         checks.crate_tests("long sweeps in the tests of the crates", is_unit=False, **options),
         checks.crate_tests("long sweeps in unit tests", is_unit=True, **options),
         checks.tests("long fuzzing of the program", "suite", ["fuzz::"], _sweep_sizes()),
-        checks.tests("long damage and crash sweeps", "suite", ["faults::detection::", "faults::kill::"], _sweep_sizes()),
+        checks.tests("damage and crash sweeps", "suite", ["faults::detection::", "faults::kill::"], _sweep_sizes()),
     ]
 
 
