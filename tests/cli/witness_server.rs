@@ -254,9 +254,9 @@ fn a_witness_adds_an_ml_dsa_key_whose_cosignatures_every_verifier_counts() {
     let script = browser.text("return document.scripts[0].textContent");
     let (body, end) = script.rsplit_once("})();").unwrap();
     browser.load(&format!("{body} Object.assign(window, {{ parsePolicy, judgeCheckpoint, parseCheckpoint, utf8 }}); }})();{end}"));
-    let judge = |note: &str| {
-        let [note, policy] =
-            [note, &fs::read_to_string(&strict).unwrap()].map(serde_json::Value::from);
+    let both = fs::read_to_string(&strict).unwrap();
+    let judge = |note: &str, policy: &str| {
+        let [note, policy] = [note, policy].map(serde_json::Value::from);
         browser.text(&format!(
             "return parsePolicy({policy}).then(it => judgeCheckpoint(parseCheckpoint(utf8({note}), 'it'), it, 'it'))\
              .then(it => it.seen.map(it => it.name).join(), error => error.message)"
@@ -264,13 +264,19 @@ fn a_witness_adds_an_ml_dsa_key_whose_cosignatures_every_verifier_counts() {
     };
     let has_algorithm = browser.run("return crypto.subtle.generateKey('ML-DSA-44', false, ['sign']).then(() => true, () => false)");
     if has_algorithm == true {
-        assert_eq!(judge(&note), "a,b");
+        assert_eq!(judge(&note, &both), "a,b");
         let forged = note.replacen(&note[2_000..2_016], &"A".repeat(16), 1);
-        assert!(judge(&forged).contains("cosignature of b does not verify"));
+        assert!(judge(&forged, &both).contains("cosignature of b does not verify"));
     } else {
-        assert!(judge(&note).contains("this browser cannot verify"));
+        assert!(judge(&note, &both).contains("this browser cannot verify"));
     }
     println!("the browser has ML-DSA: {has_algorithm}");
+
+    // Its two keys are one witness, so they do not meet a quorum of two.
+    let other = VerifierKey::new("other.example", KeyKind::Cosignature, signer(9).public_key());
+    let other = other.unwrap();
+    let two = both.replace("group both all a b", &format!("witness c {other}\ngroup both 2 a b c"));
+    assert!(judge(&note, &two).contains("not cosigned by the witnesses"));
 
     let (directory, _) = scene.killed();
     attestry(&["fsck", "--data", text(&directory.path().join("log"))]).exits(0);

@@ -218,10 +218,27 @@ async function parseTrust(saved) {
   return { logs: [vkey], witnesses: [], groups: [], quorum: null };
 }
 
+/**
+ * Counts members of a group, taking an Ed25519 key and an ML-DSA-44 key with the same key name as one witness.
+ * @param {{witness?: {vkey: {name: string, kind: number}}}[]} members
+ * @returns {number}
+ */
+function countDistinct(members) {
+  // One item for each member that counts. A witness's item becomes null once its second key is found.
+  const seen = [];
+  for (const { witness } of members) {
+    const at = seen.findIndex((other) => witness && other?.vkey.name === witness.vkey.name && other.vkey.kind !== witness.vkey.kind);
+    if (at < 0) seen.push(witness);
+    else seen[at] = null;
+  }
+  return seen.length;
+}
+
 function isSatisfied(member, times) {
   if (member.witness) return times.has(member.witness);
-  const found = member.group.members.filter((inner) => isSatisfied(inner, times)).length;
-  return found >= member.group.threshold;
+  const { members, threshold } = member.group;
+  const found = members.filter((inner) => isSatisfied(inner, times));
+  return found.length >= threshold && countDistinct(found) >= Math.min(threshold, countDistinct(members));
 }
 
 // Judges a checkpoint: signed by a log of the policy, and seen by the quorum.

@@ -1,6 +1,8 @@
 //! Judging a checkpoint by a policy.
 
-use super::{Member, PolicyName, TrustError, TrustPolicy};
+use std::collections::BTreeMap;
+
+use super::{Group, Member, PolicyName, TrustError, TrustPolicy};
 use crate::log::checkpoint::{Checkpoint, SignedCheckpoint};
 use crate::log::cosignature::cosigned_at;
 use crate::log::note::{KeyId, Note, VerifierKey};
@@ -147,23 +149,50 @@ impl TrustPolicy {
             return Ok(QuorumMet::NotAsked);
         };
         // Groups refer to earlier groups only, so one pass settles them all.
-        let mut groups: Vec<usize> = Vec::with_capacity(self.groups.len());
-        let satisfied = |member: &Member, groups: &[usize]| match *member {
-            Member::Witness(place) => timestamps[place].is_some(),
-            Member::Group(place) => groups[place] >= self.groups[place].threshold,
-        };
+        let mut groups: Vec<(usize, usize)> = Vec::with_capacity(self.groups.len());
         for group in &self.groups {
-            groups.push(group.members.iter().filter(|member| satisfied(member, &groups)).count());
+            let tally = self.tally(group, |member| match member {
+                Member::Witness(place) => timestamps[place].is_some(),
+                Member::Group(place) => groups[place].0 >= groups[place].1,
+            });
+            groups.push(tally);
         }
         let (found, required) = match member {
             Member::Witness(place) => (usize::from(timestamps[place].is_some()), 1),
-            Member::Group(place) => (groups[place], self.groups[place].threshold),
+            Member::Group(place) => groups[place],
         };
         if found < required {
             let missing = self.missing(member, timestamps);
             return Err(TrustError::QuorumNotMet { found, required, missing });
         }
         Ok(QuorumMet::Met { name: self.name_of(member).clone(), found, required })
+    }
+
+    /// How many members of a group are satisfied, and how many must be.
+    ///
+    /// The threshold applies to keys, and again to witnesses as far as the group has that many. So a witness's second
+    /// key cannot stand in for another witness, and a group can still require both keys.
+    fn tally(&self, group: &Group, is_satisfied: impl Fn(Member) -> bool) -> (usize, usize) {
+        let satisfied: Vec<Member> =
+            group.members.iter().copied().filter(|member| is_satisfied(*member)).collect();
+        if satisfied.len() < group.threshold {
+            return (satisfied.len(), group.threshold);
+        }
+        (self.count_distinct(&satisfied), group.threshold.min(self.count_distinct(&group.members)))
+    }
+
+    /// Counts members, taking an Ed25519 key and an ML-DSA-44 key with the same key name as one witness.
+    fn count_distinct(&self, members: &[Member]) -> usize {
+        let mut by_name: BTreeMap<&str, [usize; 2]> = BTreeMap::new();
+        for member in members {
+            if let Member::Witness(place) = *member {
+                let key = &self.witnesses[place].key;
+                let is_ml_dsa = key.ml_dsa_44_key().is_some();
+                by_name.entry(key.name()).or_default()[usize::from(is_ml_dsa)] += 1;
+            }
+        }
+        let pairs: usize = by_name.values().map(|[ed25519, ml_dsa]| ed25519.min(ml_dsa)).sum();
+        members.len() - pairs
     }
 
     /// Witnesses under a member that did not cosign, in the policy's order of groups.
@@ -317,6 +346,51 @@ mod tests {
         assert!(matches!(judged(&small, 7, 7), Err(TrustError::Cosignature(_))));
         assert!(matches!(judged(&checkpoint, 0, 0), Err(TrustError::QuorumNotMet { .. })));
         assert!(crate::log::cosignature::signature(&key, 7, &[0; 64]).is_err());
+    }
+
+    #[test]
+    fn the_two_keys_of_one_witness_do_not_count_as_two_witnesses() {
+        use crate::log::cosignature::{ml_dsa_44_signature, ml_dsa_44_to_be_signed};
+        let signer = ml_dsa::ExpandedSigningKey::<ml_dsa::MlDsa44>::from_seed(&[5; 32].into());
+        let second = VerifierKey::ml_dsa_44("witness.example", &signer.verifying_key().encode());
+        let (second, other) = (second.unwrap(), key("other.example", KeyKind::Cosignature, 12));
+        let checkpoint = Checkpoint::parse(&text(ORIGIN)).unwrap();
+        let message = ml_dsa_44_to_be_signed(&second, 7, &checkpoint).unwrap();
+        let post_quantum = signer.sign_deterministic(&message, &[]).unwrap().encode();
+        let classic = signing(12).sign(&cosignature::to_be_signed(7, &text(ORIGIN))).to_bytes();
+        let lines = [
+            ('a', cosign(11)),
+            ('q', ml_dsa_44_signature(&second, 7, &post_quantum.0).unwrap()),
+            ('b', cosignature::signature(&other, 7, &classic).unwrap()),
+        ];
+        let (log, first) = (log_key(ORIGIN, 1), witness_key(11));
+        let keys = format!("log {log}\nwitness a {first}\nwitness q {second}\nwitness b {other}");
+        let cases = [
+            ("group g 2 a q b", "aq", Err((1, 2))),
+            ("group g 2 a q b", "ab", Ok((2, 2))),
+            ("group g 2 a q b", "qb", Ok((2, 2))),
+            ("group g 2 a q b", "aqb", Ok((2, 2))),
+            ("group g any a q b", "aq", Ok((1, 1))),
+            ("group g all a q", "a", Err((1, 2))),
+            ("group g all a q", "aq", Ok((1, 1))),
+            ("group g all a q b", "ab", Err((2, 3))),
+            ("group g all a q b", "aqb", Ok((2, 2))),
+            ("group h any b\ngroup g 2 a q h", "aq", Err((1, 2))),
+            ("group h 2 a q b\ngroup g any h", "aq", Err((0, 1))),
+            ("group old any a b\ngroup new any q\ngroup g all old new", "aq", Ok((2, 2))),
+        ];
+        for (groups, signers, expected) in cases {
+            let policy = TrustPolicy::parse(format!("{keys}\n{groups}\nquorum g\n").as_bytes());
+            let signed = lines.iter().filter(|it| signers.contains(it.0)).map(|it| it.1.clone());
+            let signed = [log_line(ORIGIN, ORIGIN, 1)].into_iter().chain(signed).collect();
+            let note = Note::new(text(ORIGIN), signed).unwrap().to_bytes();
+            let tally = match policy.unwrap().evaluate(&note).map(|trusted| trusted.quorum) {
+                Ok(QuorumMet::Met { found, required, .. }) => Ok((found, required)),
+                Err(TrustError::QuorumNotMet { found, required, .. }) => Err((found, required)),
+                other => panic!("{other:?}"),
+            };
+            assert_eq!(tally, expected, "{groups}, signed by {signers}");
+        }
     }
 
     #[test]
