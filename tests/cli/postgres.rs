@@ -1,6 +1,6 @@
 //! The service on PostgreSQL as an operator runs it: over TLS, with a password, as a user without special rights.
 
-use std::{fs, net::TcpListener};
+use std::{fs, net::TcpListener, process::Command};
 
 use crate::cli::{
     cluster::Cluster,
@@ -169,4 +169,51 @@ fn the_server_soon_probes_every_idle_connection_of_the_service() {
         let timers = timers.collect::<Option<Vec<u64>>>()?;
         (timers.len() >= 3 && timers.iter().all(|it| *it <= 1_000)).then_some(())
     });
+}
+
+#[test]
+fn a_process_that_another_has_overtaken_serves_nothing_more() {
+    let server = Server::start();
+    let options = server.options("ledger");
+    let mut scene = Scene::with(&with(&[], &options));
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+    let get = |url: String| {
+        runtime.block_on(async {
+            let answer = reqwest::Client::new().get(url).timeout(TIMEOUT).send().await.unwrap();
+            (answer.status().as_u16(), answer.text().await.unwrap())
+        })
+    };
+    // Disconnects the frozen process, and starts another one on a copy of its directories.
+    let take_over = |scene: &Scene, name: &str| {
+        scene.service.signal("STOP");
+        server.cluster.run(
+            "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = 'ledger'",
+        );
+        for suffix in ["", ".guard"] {
+            let (from, to) =
+                (scene.at(&format!("log{suffix}")), scene.at(&format!("{name}{suffix}")));
+            assert!(Command::new("cp").args(["-a", &from, &to]).status().unwrap().success());
+        }
+        Service::start_with(&scene.path(name), &with(&[], &options))
+    };
+
+    // After a process that logged nothing, the first one resumes.
+    take_over(&scene, "idle").stop();
+    scene.service.signal("CONT");
+    until("readiness", || (get(format!("{}/health/ready", scene.url())).0 == 200).then_some(()));
+
+    let submission = scene.submission_of("me");
+    let rival = take_over(&scene, "rival");
+    let first = std::mem::replace(&mut scene.service, rival);
+    scene.run("me", &["withdraw", &submission, "--yes"]).exits(DONE);
+    scene.service.stop();
+    first.signal("CONT");
+    until("the first process stops", || {
+        assert_ne!(get(format!("{}/health/ready", first.url())).0, 200);
+        (get(format!("{}/health/live", first.url())).0 == 503).then_some(())
+    });
+    for path in ["/health", "/checkpoint", "/tile/0/000.p/1"] {
+        let (status, body) = get(format!("{}{path}", first.url()));
+        assert!(status == 503 && body.contains("another Attestry process"), "{path}: {body}");
+    }
 }

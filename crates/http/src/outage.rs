@@ -22,9 +22,9 @@ pub(super) async fn explain(app: &AppState, body_bytes: u64, response: Response)
 }
 
 async fn diagnose(app: &AppState, body_bytes: u64, problem: Problem) -> Option<Problem> {
-    if app.service.log().is_history_lost() {
+    if let Some(divergence) = app.service.log().divergence() {
         let detail =
-            format!("{}; nothing is served until the operator recovers it", probes::HISTORY_LOST);
+            format!("{}; nothing is served until the operator recovers it", divergence.summary());
         return Some(Problem::new(
             StatusCode::SERVICE_UNAVAILABLE,
             "stopped",

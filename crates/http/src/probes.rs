@@ -13,15 +13,15 @@ pub(crate) const LIVE: &str = "/health/live";
 /// How long a probe or a scrape waits for the database.
 pub(crate) const DATABASE_WAIT_MAX: Duration = Duration::from_secs(3);
 
-pub(crate) const HISTORY_LOST: &str =
-    "the log has stopped: the database lacks acknowledged entries (a rollback or fork)";
 const SHUTTING_DOWN: &str = "the service is shutting down";
 
 /// Why only a restart helps, if that is so. Does no I/O.
 pub(crate) fn not_live(app: &AppState) -> Option<&'static str> {
     let log = app.service.log();
+    if let Some(divergence) = log.divergence() {
+        return Some(divergence.summary());
+    }
     log.stopped().map(|reason| match reason {
-        _ if log.is_history_lost() => HISTORY_LOST,
         Stopped::Guard(_) => "the log has stopped: the guard failed",
         Stopped::UnknownOutcome(_) => "the log has stopped: the database failed during a commit",
         _ => "the log has stopped",

@@ -2,11 +2,11 @@
 //!
 //! A head is signed only after it is proved to extend the guard's, since comparing sizes would let a restored database
 //! fork the log, and after the guard has moved to it by compare-and-swap. Any node may do that for any committed head.
-//! A ledger that lacks an acknowledged head stops the log.
+//! A ledger that lacks an acknowledged head stops the log, and so does one that a rival process has extended.
 
 use std::{
     sync::{
-        Arc,
+        Arc, OnceLock,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,
@@ -28,6 +28,31 @@ use super::{
 /// How long a new connection to a known database server waits for the guard.
 const OPTIONAL_READ_MAX: Duration = Duration::from_secs(1);
 
+/// Why a process can no longer answer for its ledger. Nothing may be served then.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Divergence {
+    /// The ledger lacks an acknowledged head.
+    Lost,
+    /// Another process wrote to a ledger that this one had to itself.
+    Superseded,
+}
+
+impl Divergence {
+    /// The cause, in fixed words that anyone may read.
+    #[must_use]
+    pub const fn summary(self) -> &'static str {
+        match self {
+            Self::Lost => {
+                "the log has stopped: the database lacks acknowledged entries (a rollback or fork)"
+            }
+            Self::Superseded => {
+                "the log has stopped: another Attestry process has written to the database"
+            }
+        }
+    }
+}
+
 /// What this node knows of the guard and the ledger.
 #[derive(Default)]
 pub(super) struct History {
@@ -35,8 +60,8 @@ pub(super) struct History {
     recorded: tokio::sync::Mutex<Option<Head>>,
     /// Whether the last call of the guard failed.
     is_guard_failing: AtomicBool,
-    /// Whether the ledger was found to lack an acknowledged head.
-    is_lost: AtomicBool,
+    /// Set once this process and the ledger have diverged.
+    divergence: OnceLock<Divergence>,
     /// Held by the thread that probes the guard, so that a guard that hangs ties up only one.
     probing: Arc<tokio::sync::Mutex<()>>,
 }
@@ -79,10 +104,16 @@ impl Log {
         self.shared.require_in_ledger(self.head()).await
     }
 
-    /// Whether the log stopped because the ledger lacks acknowledged entries. Nothing in it may be served then.
+    /// Whether the log stopped because it has diverged from the ledger. Nothing in it may be served then.
     #[must_use]
     pub fn is_history_lost(&self) -> bool {
-        self.shared.history.is_lost.load(Ordering::SeqCst)
+        self.divergence().is_some()
+    }
+
+    /// How the log has diverged from the ledger, if it has.
+    #[must_use]
+    pub fn divergence(&self) -> Option<Divergence> {
+        self.shared.history.divergence.get().copied()
     }
 
     /// Does no I/O.
@@ -221,9 +252,6 @@ impl Shared {
     }
 
     fn lose(&self, acknowledged: TreeSize, stored: TreeSize) -> Stopped {
-        if self.history.is_lost.load(Ordering::SeqCst) {
-            return self.stop_reason();
-        }
         let finding = if stored < acknowledged {
             format!(
                 "rollback: {acknowledged} entries were acknowledged, but the database holds {stored}"
@@ -233,11 +261,19 @@ impl Shared {
                 "fork: the database does not have the acknowledged root for {acknowledged} entries"
             )
         };
-        let stopped = self.stop(Stopped::Guard(format!(
+        let reason = format!(
             "{finding}. Nothing more is served. Restart on a database that has every entry, or \
              continue under a new origin with `attestry restore`"
-        )));
-        self.history.is_lost.store(true, Ordering::SeqCst);
+        );
+        self.diverge(Divergence::Lost, reason)
+    }
+
+    fn diverge(&self, divergence: Divergence, reason: String) -> Stopped {
+        if self.history.divergence.get().is_some() {
+            return self.stop_reason();
+        }
+        let stopped = self.stop(Stopped::Guard(reason));
+        let _set_before = self.history.divergence.set(divergence);
         stopped
     }
 
@@ -301,5 +337,15 @@ impl Anchor for Shared {
 
     fn lost(&self, acknowledged: TreeSize, stored: TreeSize) {
         self.lose(acknowledged, stored);
+    }
+
+    fn superseded(&self, stored: TreeSize) {
+        let reason = format!(
+            "another Attestry process extended the log from {} to {stored} entries while this one was \
+             disconnected from the database. This process serves nothing more. Keep the other one, or \
+             stop it and restart this one",
+            self.acknowledged_here().size
+        );
+        self.diverge(Divergence::Superseded, reason);
     }
 }

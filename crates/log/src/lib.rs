@@ -45,6 +45,8 @@ use tokio::{
 
 use crate::guard::Guard;
 
+#[doc(hidden)]
+pub use self::history::Divergence;
 pub use self::{
     open::{Open, OpenError},
     proofs::Snapshot,

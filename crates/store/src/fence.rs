@@ -1,5 +1,6 @@
 //! Keeps a running service off a database that lacks acknowledged entries, such as an asynchronous standby after a
-//! failover. Every append is checked before it writes, and every new connection to PostgreSQL before it is used.
+//! failover, and off one that a rival process has extended. Every append is checked before it writes, and every new
+//! connection to PostgreSQL before it is used.
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
@@ -19,6 +20,9 @@ pub trait Anchor: Send + Sync {
 
     /// Reports a database of `stored` entries that lacks the acknowledged head of this size.
     fn lost(&self, acknowledged: TreeSize, stored: TreeSize);
+
+    /// Reports a database that another process has extended to `stored` entries, although this one is not a node.
+    fn superseded(&self, _stored: TreeSize) {}
 }
 
 /// The link between a database's connections and the log on it. It checks nothing until it has an anchor.
@@ -26,6 +30,8 @@ pub trait Anchor: Send + Sync {
 pub struct Fence {
     anchor: Mutex<Option<Weak<dyn Anchor>>>,
     on_new_server: OnceLock<Box<dyn Fn() + Send + Sync>>,
+    /// The heads that this process may have committed, but has not acknowledged.
+    attempted: Mutex<Vec<Head>>,
 }
 
 impl Fence {
@@ -42,6 +48,29 @@ impl Fence {
 
     pub(crate) fn anchor(&self) -> Option<Arc<dyn Anchor>> {
         self.anchor.lock().unwrap_or_else(PoisonError::into_inner).as_ref()?.upgrade()
+    }
+
+    /// Must be called before the commit that may store this head is sent.
+    pub(crate) fn record_attempt(&self, head: Head) {
+        let Some(anchor) = self.anchor() else { return };
+        let acknowledged = anchor.acknowledged_here().size;
+        let mut attempted = self.attempted.lock().unwrap_or_else(PoisonError::into_inner);
+        attempted.retain(|earlier| earlier.size > acknowledged);
+        attempted.push(head);
+    }
+
+    /// Refuses a database whose head another process wrote. A process that is not a node assumes that it makes every
+    /// change itself, so its checkpoint and its caches would miss that process's withdrawals and revocations.
+    pub(crate) fn require_own(&self, stored: Head) -> Result<(), sqlx::Error> {
+        let Some(anchor) = self.anchor() else { return Ok(()) };
+        // In this order, because a head leaves the list only after it is acknowledged.
+        let is_attempted =
+            self.attempted.lock().unwrap_or_else(PoisonError::into_inner).contains(&stored);
+        if is_attempted || stored.size <= anchor.acknowledged_here().size {
+            return Ok(());
+        }
+        anchor.superseded(stored.size);
+        Err(refusal("another Attestry process has written to the database"))
     }
 
     pub(crate) fn announce_new_server(&self) {

@@ -29,11 +29,11 @@ impl AuditService {
         match dependency {
             Dependency::Disk if self.is_disk_full(0).await => Err("it is full".to_owned()),
             Dependency::Disk => Ok(()),
-            // The cause is known, and nothing may be written to that database.
-            Dependency::Database if kernel.log.is_history_lost() => {
-                Err("it lacks acknowledged entries".to_owned())
-            }
             Dependency::Database => {
+                // The cause is known, and nothing may be written to that database.
+                if let Some(divergence) = kernel.log.divergence() {
+                    return Err(divergence.summary().to_owned());
+                }
                 kernel.log.verify_ledger().await.map_err(reason)?;
                 let probed = if with_write {
                     kernel.ledger.probe_write(&filler()).await

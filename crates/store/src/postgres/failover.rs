@@ -5,11 +5,12 @@ use std::{
     time::{Duration, Instant},
 };
 
-use attestry_proof::size::TreeSize;
+use attestry_proof::{hash::Hash, size::TreeSize};
 use sqlx::{PgConnection, pool::PoolConnectionMetadata};
 
 use crate::{
     fence::{self, Fence, refusal},
+    ledger::Head,
     sql::read::number,
 };
 
@@ -79,6 +80,20 @@ impl Watch {
         }
         state.server = Some(server);
         Ok(())
+    }
+
+    /// Checks that no other process wrote to the log while this one, which is not a node, had no session. The
+    /// connection must hold the installation's lock, so that none can start to.
+    pub(super) async fn require_sole_writer(
+        &self,
+        connection: &mut PgConnection,
+    ) -> Result<(), sqlx::Error> {
+        let head = sqlx::query_as("SELECT size, root FROM head WHERE only_row = 1");
+        let Some((size, root)): Option<(i64, [u8; 32])> = head.fetch_optional(connection).await?
+        else {
+            return Ok(());
+        };
+        self.fence.require_own(Head { size: TreeSize(size.unsigned_abs()), root: Hash(root) })
     }
 
     /// Whether a connection that waited in its pool may be used again.

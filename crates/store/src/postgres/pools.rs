@@ -186,14 +186,14 @@ pub(super) fn connections(
         .after_connect(move |connection, _| {
             let watch = admitting.clone();
             async move {
-                if let Some(watch) = watch {
+                if let Some(watch) = &watch {
                     watch.admit(connection).await?;
                 }
                 // A check reads whole tables, at its own pace.
                 if !matches!(role, Role::Audit) {
                     run(connection, UNACKNOWLEDGED_TIMEOUT).await?;
                 }
-                set_up(connection, settings, owner).await
+                set_up(connection, settings, owner, watch.as_deref()).await
             }
             .boxed()
         })
@@ -205,13 +205,19 @@ async fn set_up(
     connection: &mut PgConnection,
     settings: &'static str,
     owner: Owner,
+    watch: Option<&Watch>,
 ) -> Result<(), sqlx::Error> {
     owner.adopt(connection).await?;
     run(connection, SESSION).await?;
     run(connection, if owner.node().is_some() { NODE_SESSION } else { SOLE_SESSION }).await?;
     // While this process had no session, as in an outage, another one may have claimed the installation.
     let has_rival = sqlx::query_scalar(HAS_RIVAL).bind(owner.mark()).bind(owner.node().is_some());
-    if has_rival.fetch_one(&mut *connection).await? {
+    let has_rival: bool = has_rival.fetch_one(&mut *connection).await?;
+    // Read second: a rival that has left has also finished writing.
+    if let (Owner::Sole(_), Some(watch)) = (owner, watch) {
+        watch.require_sole_writer(connection).await?;
+    }
+    if has_rival {
         return Err(refusal(
             "another Attestry process has claimed the database; stop one of the two",
         ));

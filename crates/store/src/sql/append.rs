@@ -45,6 +45,9 @@ pub(super) async fn append_batch(
     let (appended, edge) = write(ledger, &mut transaction, batch, at_ms, &candidates)
         .await
         .map_err(AppendError::NotCommitted)?;
+    if appended.growth.is_some() {
+        ledger.fence.record_attempt(appended.head);
+    }
     transaction.commit().await.map_err(|error| AppendError::Unknown(error.into()))?;
     if let Some(edge) = edge {
         ledger.cache_edge(edge);
