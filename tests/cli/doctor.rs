@@ -8,6 +8,7 @@ use serde_json::Value;
 use crate::{
     cli::{
         model::install_script,
+        restore::{erase, office},
         scene::Scene,
         support::{DONE, REFUSED, Service, attestry, finish, names, program, text},
     },
@@ -118,6 +119,34 @@ fn it_names_the_store_that_is_missing() {
         failed(&doctor(&at("log"), &["--listen", "0.0.0.0:1", "--office-program", "/bin/false"])),
         ["libreoffice", "settings"]
     );
+}
+
+#[test]
+fn it_notices_an_emptied_vault_and_a_lost_erasure_journal_as_a_start_does() {
+    let (scene, [_, erased]) = office();
+    erase(&scene, &erased);
+    assert!(failed(&doctor(&scene.path("log"), &[])).is_empty());
+    let (directory, settings) = scene.killed();
+    let at = |name: &str| directory.path().join(name);
+    let data = at("log");
+    for (missing, check, words) in [
+        ("log.guard/erased", "guard", "lacks the erasure order"),
+        ("log/vault/objects", "vault", "the database lists stored files"),
+        ("log/vault", "vault", "the database lists stored files"),
+    ] {
+        fs::rename(at(missing), at("aside")).unwrap();
+        let start = attestry(&["serve", "--listen", "127.0.0.1:0", "--data", text(&data)]);
+        assert_ne!(start.says(words).code, DONE);
+        assert_eq!(failed(&doctor(&data, &[])), [check], "{missing}");
+        assert!(!at(missing).exists());
+        fs::rename(at("aside"), at(missing)).unwrap();
+    }
+
+    // An operator who accepts the loss can start, but the check still fails.
+    fs::remove_dir_all(at("log/vault/objects")).unwrap();
+    fs::create_dir(at("log/vault/objects")).unwrap();
+    let scene = Scene::resumed(directory, settings);
+    assert!(doctor(&scene.path("log"), &[])["vault"].contains("sampled files"));
 }
 
 #[test]

@@ -4,7 +4,11 @@ use std::{error::Error, path::Path, sync::Arc, time::Duration};
 
 use attestry_connectors::timestamp::Authority;
 use attestry_http::server::Listener;
-use attestry_log::OpenError;
+use attestry_log::{
+    OpenError,
+    guard::Guard as _,
+    journal::{self, FileJournal, Journal},
+};
 use attestry_platform::{
     clock::{Clock as _, SystemClock},
     disk::Disk,
@@ -20,11 +24,12 @@ use attestry_service::{
     kernel::health::Dependency,
 };
 use attestry_store::{
+    files::ObjectId,
     inspect::Inspector,
     keyring::WrappedSubmissionKey,
     postgres::{Address, Contents},
 };
-use attestry_vault::{FileKek, KeyEncryption};
+use attestry_vault::{FileKek, KeyEncryption, missing_objects};
 
 use crate::{
     StartError,
@@ -250,6 +255,13 @@ impl Stores {
         if ledger.root_at(head.size).await? != Some(head.root) {
             return Err(OpenError::Fork { size: head.size }.into());
         }
+        // The database is read first, because a running service writes to the journal first.
+        let orders = ledger.journaled_orders().await?;
+        let check = |it: &dyn Journal| journal::require_orders(it.path(), &it.records()?, &orders);
+        match &self.backends.guard {
+            Some(bucket) => check(bucket.guard(first.origin.as_str())?.journal())?,
+            None => check(&FileJournal::open(&self.storage.guard, first.origin.as_str())?)?,
+        }
         if self.backends.guard.is_none() && is_on_same_disk(&self.storage.guard, &self.storage.data)
         {
             return Ok(Verdict::Warning.because(
@@ -261,16 +273,42 @@ impl Stores {
     }
 
     async fn vault(&self) -> Checked {
-        if let Some(bucket) = &self.backends.vault {
+        let place = if let Some(bucket) = &self.backends.vault {
             Backends::check_buckets(&[("vault", bucket)], &self.storage, self.has_log()).await?;
-            return Ok(Finding::ok(bucket));
+            bucket.to_string()
+        } else {
+            let folder = self.storage.vault();
+            require_writable(&folder)?;
+            if self.has_log() && !folder.is_dir() {
+                return Err(format!("{} is missing", folder.display()).into());
+            }
+            folder.display().to_string()
+        };
+        if !self.has_log() {
+            return Ok(Finding::ok(place));
         }
-        let folder = self.storage.vault();
-        require_writable(&folder)?;
-        if self.has_log() && !folder.is_dir() {
-            return Err(format!("{} is missing", folder.display()).into());
+        let Some(sample) = self.sample_objects().await else { return Ok(not_compared(place)) };
+        let mut missing = missing_objects(&*self.backends.objects(&self.storage)?, &sample).await?;
+        if !missing.is_empty() {
+            // A running service may have deleted them meanwhile.
+            let Some(kept) = self.sample_objects().await else { return Ok(not_compared(place)) };
+            missing.retain(|object| kept.contains(object));
         }
-        Ok(Finding::ok(folder.display()))
+        if missing.is_empty() {
+            return Ok(Finding::ok(place));
+        }
+        Ok(Verdict::Failed.because(
+            format_args!("{place} lacks {} of {} sampled files", missing.len(), sample.len()),
+            "Check that the right disk is mounted. `attestry fsck` lists every missing file; to get them back, see docs/operations/BACKUP.md.",
+        ))
+    }
+
+    /// `None` if the database does not answer.
+    async fn sample_objects(&self) -> Option<Vec<ObjectId>> {
+        let read = async {
+            self.inspector(&self.storage.ledger()).await.ok()??.sample_objects().await.ok()
+        };
+        tokio::time::timeout(DATABASE_WAIT, read).await.ok()?
     }
 
     async fn root_key(&self) -> Checked {

@@ -59,7 +59,7 @@ use attestry_service::{
     kernel::{genesis, policies::Policies},
 };
 use attestry_store::ledger::Ledger;
-use attestry_vault::{Vault, VaultParts, remove_unfinished};
+use attestry_vault::{Vault, VaultError, VaultParts, remove_unfinished};
 use attestry_web as web;
 
 use self::{backends::Backends, stores::Stores};
@@ -206,6 +206,7 @@ impl Application {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock);
         let entropy: Arc<dyn Entropy> = Arc::new(OsEntropy);
         let origin = origin(&*ledger, identity.origin.as_deref()).await?;
+        require_local_vault(storage, backends, stores).await?;
         let signers = match ledger.head().await? {
             Some(_) => LogSigners::read(&storage.log_keys())?,
             None => LogSigners::create(&storage.log_keys(), &*entropy)?,
@@ -430,6 +431,32 @@ fn record(
         database::record_name(storage, name)?;
     }
     backends.record(storage)
+}
+
+/// Refuses a vault directory that has never held a file while the database lists some, as when its disk is not mounted.
+/// An erasure would otherwise find nothing to delete, and certify files that still exist.
+async fn require_local_vault(
+    storage: &Storage,
+    backends: &Backends,
+    stores: &Stores,
+) -> Result<(), StartError> {
+    let path = storage.vault();
+    let objects = path.join("objects");
+    if backends.has_remote_vault() || objects.is_dir() {
+        return Ok(());
+    }
+    let stored =
+        stores.files().bytes().await.map_err(VaultError::from).map_err(ServiceError::from)?;
+    if stored == 0 {
+        return Ok(());
+    }
+    let reason = "the database lists stored files. Mount the vault's disk, or restore a backup. If the files are \
+        lost for good, create that directory to start without them";
+    let source = object_store::Error::NotFound {
+        path: objects.display().to_string(),
+        source: reason.into(),
+    };
+    Err(StartError::Vault { path, source })
 }
 
 /// Opens the vault, either exclusively or as a node whose objects are in a bucket.

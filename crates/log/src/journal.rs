@@ -16,6 +16,7 @@
 mod safeguards;
 
 use std::{
+    collections::HashSet,
     fs::{self, File, OpenOptions},
     io::{self, Read as _, Seek as _, SeekFrom, Write as _},
     path::{Path, PathBuf},
@@ -98,6 +99,24 @@ pub enum JournalError {
     /// An earlier write failed, so what is on disk is unknown.
     #[error("an earlier write to the erasure journal failed; restart the service to recover")]
     Failed,
+}
+
+/// Checks that the `records` of the journal at `path` include these orders, which the database says it wrote there.
+///
+/// # Errors
+/// [`JournalError::OrderMissing`] for the first order that they lack.
+#[doc(hidden)]
+pub fn require_orders(
+    path: &Path,
+    records: &[JournalRecord],
+    orders: &[(LeafIndex, Hash)],
+) -> Result<(), JournalError> {
+    let known: HashSet<(LeafIndex, Hash)> =
+        records.iter().map(|record| (record.ordered, record.leaf)).collect();
+    match orders.iter().find(|order| !known.contains(order)) {
+        Some(&(ordered, _)) => Err(JournalError::OrderMissing { path: path.to_owned(), ordered }),
+        None => Ok(()),
+    }
 }
 
 /// Remembers what must stay destroyed.

@@ -6,11 +6,12 @@ use attestry_proof::{
     cose::ContentType,
     hash::Hash,
     payload::{Payload, genesis::Genesis},
-    size::TreeSize,
+    size::{LeafIndex, TreeSize},
 };
 use sqlx::{Connection as _, PgConnection, SqliteConnection, sqlite::SqliteConnectOptions};
 
 use crate::{
+    files::ObjectId,
     keyring::{Epoch, WrappedSubmissionKey, tree::ROOT_ID},
     ledger::StoreError,
 };
@@ -70,6 +71,31 @@ impl Inspector {
                 .bind(size.0.cast_signed())
         )?;
         Ok(roots.first().and_then(|root| Hash::from_slice(root)))
+    }
+
+    /// The position and leaf hash of each erasure order that was written to the erasure journal.
+    pub async fn journaled_orders(&mut self) -> Result<Vec<(LeafIndex, Hash)>, StoreError> {
+        const ORDERS: &str = "SELECT ordered_index, order_leaf FROM erasures WHERE journalled = 1
+            ORDER BY ordered_index";
+        let orders: Vec<(i64, Vec<u8>)> = rows!(self, sqlx::query_as(ORDERS))?;
+        let parse = |(index, leaf): (i64, Vec<u8>)| {
+            let place = index.unsigned_abs();
+            let leaf = Hash::from_slice(&leaf);
+            Ok((
+                LeafIndex(place),
+                leaf.ok_or(StoreError::Corrupt { what: "erasure order", place })?,
+            ))
+        };
+        orders.into_iter().map(parse).collect()
+    }
+
+    /// The vault's objects for a few stored files that are not being erased. Their digests make the choice arbitrary.
+    pub async fn sample_objects(&mut self) -> Result<Vec<ObjectId>, StoreError> {
+        const SAMPLE: &str = "SELECT coalesce(pack, object) FROM files WHERE size > 0
+            AND subject NOT IN (SELECT submission FROM erasures WHERE erased_index IS NULL)
+            ORDER BY sha256 LIMIT 16";
+        let ids: Vec<Vec<u8>> = rows!(self, sqlx::query_scalar(SAMPLE))?;
+        Ok(ids.iter().filter_map(|id| uuid::Uuid::from_slice(id).ok()).map(ObjectId).collect())
     }
 
     /// The log's first origin and keys, followed by those of each succession.

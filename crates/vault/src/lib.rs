@@ -57,6 +57,8 @@ use self::{
 #[doc(hidden)]
 pub use self::notes::NoteKeys;
 #[doc(hidden)]
+pub use self::object::missing_objects;
+#[doc(hidden)]
 pub use self::payload::{open_signed_payload, seal_signed_payload};
 pub use self::{
     audit::StoredPart,

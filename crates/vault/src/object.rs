@@ -128,6 +128,22 @@ pub fn local_objects(dir: &FilePath) -> Result<Arc<dyn ObjectStore>, object_stor
     Ok(Arc::new(object_store::limit::LimitStore::new(files, LOCAL_CALLS_MAX)))
 }
 
+/// Those of these objects of which the store has no part. Nothing is written.
+///
+/// # Errors
+/// If the store cannot be listed.
+#[doc(hidden)]
+pub async fn missing_objects(
+    store: &dyn ObjectStore,
+    objects: &[ObjectId],
+) -> Result<Vec<ObjectId>, object_store::Error> {
+    let looked_up = objects.iter().map(|&object| async move {
+        let part = store.list(Some(&object_path(object))).try_next().await?;
+        Ok::<_, object_store::Error>(part.is_none().then_some(object))
+    });
+    Ok(futures_util::future::try_join_all(looked_up).await?.into_iter().flatten().collect())
+}
+
 /// Removes what was on its way into a directory when the service was cut off. The object store never
 /// lists such parts, so nothing else would find them. Only while nothing is being stored.
 ///
@@ -286,7 +302,7 @@ impl Objects {
     /// Deletes every part of the object, recorded or not.
     pub(super) async fn delete(&self, object: ObjectId) -> Result<(), ObjectError> {
         let failed = |source| ObjectError::Store { object, source };
-        let prefix = Path::from(format!("objects/{object}"));
+        let prefix = object_path(object);
         let parts: Vec<_> = self.store.list(Some(&prefix)).try_collect().await.map_err(failed)?;
         for part in parts {
             match self.store.delete(&part.location).await {
@@ -300,6 +316,10 @@ impl Objects {
 
 /// Number of the only part of a pack.
 pub(super) const PACK_PART: u32 = 0;
+
+fn object_path(object: ObjectId) -> Path {
+    Path::from(format!("objects/{object}"))
+}
 
 pub(super) fn part_path(object: ObjectId, part: u32) -> Path {
     Path::from(format!("objects/{object}/{part}"))

@@ -12,7 +12,7 @@ use std::{
 
 use attestry_log::{
     LogError,
-    journal::{JournalError, JournalRecord},
+    journal::{JournalRecord, require_orders},
 };
 use attestry_proof::{
     cose::Subject,
@@ -437,7 +437,7 @@ impl LegalService {
     /// object without a record goes, too.
     ///
     /// # Errors
-    /// [`JournalError::OrderMissing`] if this is not the journal of the log; a failing store or vault.
+    /// [`attestry_log::journal::JournalError::OrderMissing`] if this is not the journal of the log; a failing store or vault.
     pub(super) async fn replay_journal(&self) -> Result<u64, ServiceError> {
         // Made at the first start, so that every backup of the keyring has it: with another key nothing
         // that was erased would be recognised when it comes back.
@@ -501,18 +501,14 @@ impl LegalService {
 
     /// Every order that the database knows to be in the journal has to be there.
     async fn require_journal(&self, records: &[JournalRecord]) -> Result<(), ServiceError> {
-        let known: HashSet<(LeafIndex, Hash)> =
-            records.iter().map(|record| (record.ordered, record.leaf)).collect();
-        let mut after = -1;
+        let (mut orders, mut after) = (Vec::new(), -1);
         loop {
             let page = self.kernel.ledger.legal().journalled_after(after, PAGE).await?;
-            let Some((last, _)) = page.last() else { return Ok(()) };
+            let Some((last, _)) = page.last() else { break };
             after = i64::try_from(last.0).unwrap_or(i64::MAX);
-            if let Some((ordered, _)) = page.iter().find(|order| !known.contains(order)) {
-                let path = self.kernel.log.journal().path().to_path_buf();
-                return Err(JournalError::OrderMissing { path, ordered: *ordered }.into());
-            }
+            orders.extend(page);
         }
+        Ok(require_orders(self.kernel.log.journal().path(), records, &orders)?)
     }
 }
 
