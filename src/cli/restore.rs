@@ -186,6 +186,12 @@ fn show(applied: &Recovered, output: &Output) {
     ] {
         output.row(name, count, 0);
     }
+    if !applied.undone_replacements.is_empty() {
+        output.caution("The replacements of these lost keys are undone, and their work is suspended. Their holders cannot sign in or withdraw until officers approve a replacement again:");
+        for key in &applied.undone_replacements {
+            output.line(format_args!("  {}", key.0));
+        }
+    }
     if !applied.follow_up.is_empty() {
         output.caution("The cases of some erasures are lost, with their deletion requests and certificates. A legal officer must ask the recipients again. See:");
         applied

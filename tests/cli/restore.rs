@@ -343,6 +343,45 @@ fn a_restore_revives_no_access_and_no_answer_that_was_taken_back() {
 }
 
 #[test]
+fn work_is_suspended_while_an_undone_key_replacement_keeps_its_contractor_from_withdrawing() {
+    let (scene, [caras, carls]) = office();
+    backup(&scene, &[]);
+    let replace = |scene: &Scene, member: &str| {
+        let (lost, new) = (scene.thumbprint(member), format!("{member}-new"));
+        if !Path::new(&scene.key(&new)).exists() {
+            attestry(&["key", "new", "--out", &scene.key(&new)]).exits(DONE);
+        }
+        let approve = ["key", "approve", &lost, "--with", &scene.thumbprint(&new)];
+        let approve = [&approve[..], &["--identity", "video", "--yes"]].concat();
+        let first = scene.run("lena", &approve);
+        if first.code != DONE {
+            return first;
+        }
+        scene.run("leo", &approve).exits(DONE);
+        attestry(&["key", "replace", &lost, "--server", &scene.url(), "--key", &scene.key(&new)])
+    };
+    let lost = ["cara", "carl"].map(|member| {
+        replace(&scene, member).exits(DONE);
+        scene.thumbprint(member)
+    });
+    let erased = scene.thumbprint("carl-new");
+    scene.run("eve", &["program", "forget", &erased, "--yes"]).exits(DONE);
+    let revoke = ["key", "revoke", &erased, "--reason", "left-program"];
+    fails(scene.run("eve", &revoke), REFUSED, "their identity was erased");
+    attestry(&["key", "new", "--out", &scene.key("carl-next")]).exits(DONE);
+    scene.run("carl-new", &["key", "rotate", "--to", &scene.key("carl-next")]).exits(DONE);
+    let revoke = ["key", "revoke", &scene.thumbprint("carl-next"), "--reason", "left-program"];
+    fails(scene.run("eve", &revoke), REFUSED, "their identity was erased");
+
+    let (scene, restored) = after_loss(scene, &[], &SECOND);
+    assert_eq!(restored["applied"]["undone_replacements"], json!(lost), "{restored}");
+    assert_eq!([state(&scene, &caras), state(&scene, &carls)], ["quarantined", "quarantined"]);
+    fails(replace(&scene, "carl"), REFUSED, "identity was erased");
+    replace(&scene, "cara").exits(DONE);
+    scene.run("cara-new", &["withdraw", &caras, "--yes"]).exits(DONE);
+}
+
+#[test]
 fn a_hold_on_the_copies_of_erased_work_survives_a_restore_and_revives_nothing() {
     let (scene, [_, erased]) = office();
     backup(&scene, &[]);

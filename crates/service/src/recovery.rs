@@ -16,7 +16,7 @@ use attestry_proof::{
     hash::Hash,
     payload::{
         Announcement, Payload,
-        fields::{Digest, MatterId},
+        fields::{Digest, KeyId, MatterId},
         genesis::Genesis,
         succession::Succession,
     },
@@ -57,6 +57,9 @@ pub struct Recovered {
     pub revocations: u64,
     /// Keys enrolled. Their holders' names and addresses are lost.
     pub enrollments: u64,
+    /// Lost keys whose replacement is undone. Their work is suspended.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub undone_replacements: Vec<KeyId>,
     /// Keys that single sign-on had suspended.
     #[serde(skip_serializing_if = "is_zero")]
     pub suspended_keys: u64,

@@ -10,8 +10,10 @@ use attestry_proof::{
         key_event::{KeyRevoked, RevocationReason},
         text::Name,
     },
+    size::LeafIndex,
 };
 use attestry_store::ledger::{Effect, KeyRecord, Precondition, Role};
+use attestry_vault::KeysError;
 use chrono::{DateTime, Utc};
 
 use super::{IdentityService, enroll::OPERATIONS};
@@ -20,6 +22,7 @@ use crate::{
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,
+        sealing::sealed_under,
     },
 };
 
@@ -64,6 +67,42 @@ impl IdentityService {
             self.end_recoveries(&record).await?;
         }
         self.end_key(&record, reason, effective_at, conditions).await
+    }
+
+    /// Refuses to revoke a key that owns work if that would only, or permanently, end its holder's right to withdraw.
+    async fn require_nothing_to_withdraw(&self, record: &KeyRecord) -> Result<(), ServiceError> {
+        let (ledger, all) = (&self.kernel.ledger, LeafIndex(u64::MAX));
+        let work = ledger.submissions_of(record.key.thumbprint(), all, u32::MAX).await?;
+        let reason = if !work.is_empty() && self.kernel.restrictions.is_suspended(record) {
+            "this key is already suspended, and its holder needs it to withdraw their work; leave it as it is"
+        } else if work.iter().any(|it| !it.withdrawn && !it.ordered)
+            && self.is_holder_erased(record).await?
+        {
+            "this key's holder needs it to withdraw their work, and it could not be replaced, because their identity \
+             was erased; leave it as it is, or have the work erased first"
+        } else {
+            return Ok(());
+        };
+        Err(ServiceError::Malformed { what: "the revocation", reason: reason.into() })
+    }
+
+    /// Erasing a person destroys the vault key of each signing key that they had. They may have rotated it since.
+    async fn is_holder_erased(&self, record: &KeyRecord) -> Result<bool, ServiceError> {
+        if self.holder_of(record).await?.is_some() {
+            return Ok(false);
+        }
+        let mut key = record.key.thumbprint();
+        loop {
+            match self.kernel.vault.existing_key(sealed_under(Subject::Key(key))).await {
+                Err(KeysError::Destroyed { .. }) => return Ok(true),
+                Ok(_) | Err(KeysError::Unknown { .. }) => {}
+                Err(error) => return Err(error.into()),
+            }
+            match self.kernel.public_payload_at(self.kernel.key(key).await?.enrolled).await? {
+                Some(Payload::KeyRotated(rotation)) => key = rotation.body().previous.0,
+                _ => return Ok(false),
+            }
+        }
     }
 
     /// Revokes a stolen key for the operator, even the last administrator's.

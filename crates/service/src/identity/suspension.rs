@@ -145,21 +145,6 @@ impl IdentityService {
         Ok(())
     }
 
-    /// Refuses to revoke a suspended key that owns work. That would only take away its holder's right to withdraw.
-    pub(super) async fn require_nothing_to_withdraw(
-        &self,
-        record: &KeyRecord,
-    ) -> Result<(), ServiceError> {
-        let (ledger, all) = (&self.kernel.ledger, LeafIndex(u64::MAX));
-        if !self.kernel.restrictions.is_suspended(record)
-            || ledger.submissions_of(record.key.thumbprint(), all, 1).await?.is_empty()
-        {
-            return Ok(());
-        }
-        let reason = "this key is already suspended, and its holder needs it to withdraw their work; leave it as it is".into();
-        Err(ServiceError::Malformed { what: "the revocation", reason })
-    }
-
     /// Call this before replacing a key: its replacement inherits only a suspension that names this very key.
     pub(super) async fn record_inherited_suspension(
         &self,

@@ -8,6 +8,7 @@ use attestry_proof::{
     hash::Hash,
     payload::{
         Payload,
+        fields::KeyId,
         hold::{Hold, HoldScope},
         key_event::{KeyEnrolled, KeyRotated},
         withdrawal::Withdrawal,
@@ -126,6 +127,9 @@ impl Service {
                 (Some((vec![], vec![])), &mut events)
             }
             (Payload::KeyEnrolled(said), _) => {
+                if let Some(lost) = said.body().replaces {
+                    return self.undo_replacement(lost, recovered, doubtful).await;
+                }
                 (self.enrollment(said.body()).await?, &mut recovered.enrollments)
             }
             (Payload::KeyRotated(said), _) => {
@@ -225,11 +229,30 @@ impl Service {
         Ok(Some((vec![], effects)))
     }
 
-    /// A replacement for a lost key is left out: its approvals are lost, and officers give them again.
+    /// The replacement of a lost key cannot be logged again, because its approvals are lost. Until officers give them
+    /// again, its holder has no key to withdraw with, so their work must not be used.
+    async fn undo_replacement(
+        &self,
+        lost: KeyId,
+        recovered: &mut Recovered,
+        doubtful: &mut Doubtful,
+    ) -> Result<(), ServiceError> {
+        let Some(key) = if_allowed(self.identity.latest_key(lost.0).await)? else { return Ok(()) };
+        let mut owner = Some(key.key.thumbprint());
+        while let Some(key) = owner {
+            let work = self.kernel.ledger.submissions_of(key, LeafIndex(u64::MAX), u32::MAX);
+            doubtful.submissions.extend(work.await?.into_iter().map(|record| record.id));
+            owner = self.kernel.key(key).await?.replaces;
+        }
+        if !recovered.undone_replacements.contains(&lost) {
+            recovered.undone_replacements.push(lost);
+        }
+        Ok(())
+    }
+
     async fn enrollment(&self, said: &KeyEnrolled) -> Result<Option<Judgement>, ServiceError> {
         let (ledger, key) = (&self.kernel.ledger, said.key.public_key.0);
-        let is_possible = said.replaces.is_none()
-            && ledger.key(key.thumbprint()).await?.is_none()
+        let is_possible = ledger.key(key.thumbprint()).await?.is_none()
             && ledger.people().program(said.program.as_str()).await?.is_some();
         let enroll = Effect::EnrolKey {
             key: Box::new(key),

@@ -448,7 +448,16 @@ impl RegistrationService {
         said: &KeyApproval,
     ) -> Result<Judgement, ServiceError> {
         let record = self.kernel.key(lost).await?;
-        self.kernel.authorize(Some(key), Action::ApproveKey, Thing::Key(&record))?;
+        let mut allowed = self.kernel.authorize(Some(key), Action::ApproveKey, Thing::Key(&record));
+        if let Err(ServiceError::Forbidden(refusal)) = &mut allowed
+            && record.person.is_none()
+            && self.kernel.authorize(Some(key), Action::ForgetPerson, Thing::Key(&record)).is_ok()
+        {
+            refusal.says = "this key cannot be replaced, because its holder's identity was erased or never recorded; \
+                to have their work taken down, they can send a notice to the legal officers"
+                .into();
+        }
+        allowed?;
         if said.program.as_str() != record.program {
             return Err(ServiceError::Malformed {
                 what: "program",

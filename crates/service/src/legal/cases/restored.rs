@@ -304,6 +304,12 @@ impl LegalService {
             }
             false => "A takedown case, withdrawal or legal hold about this work was lost",
         };
+        let mut reason = reason.to_owned();
+        if !recovered.undone_replacements.is_empty() {
+            reason.push_str(
+                ", or its contractor cannot withdraw it because the replacement of their lost key was undone",
+            );
+        }
         let notice = format!(
             "Opened by `attestry restore`: {succession}. {reason}, so the listed work is suspended. \
              Check it against your own records, and repeat what was lost. To release all of it, \
