@@ -13,6 +13,7 @@
 //! Beside it a mark says that orders are being carried out again: what a restored copy brought back
 //! cannot be told from what is there by right once the first half of it is gone.
 
+mod length;
 mod safeguards;
 
 use std::{
@@ -29,7 +30,11 @@ use attestry_proof::{
 };
 use uuid::Uuid;
 
-use self::safeguards::SafeguardFile;
+use self::{length::RecordedLength, safeguards::SafeguardFile};
+
+/// Among the [`Journal::safeguards`], this record marks a place where records of either journal are missing.
+#[doc(hidden)]
+pub const GAP: &[u8] = b"gap";
 
 const MAGIC: &[u8; 16] = b"attestry/erased1";
 /// magic ‖ SHA-256 of the origin
@@ -169,6 +174,9 @@ pub struct FileJournal {
     origin: Hash,
     /// Bytes of whole records; `None` after a failed write that could not be undone.
     length: Mutex<Option<u64>>,
+    recorded_length: RecordedLength,
+    /// Whether the file was shorter than recorded, and the safeguards do not say so yet.
+    is_truncated: Mutex<bool>,
     safeguards: SafeguardFile,
 }
 
@@ -181,14 +189,33 @@ impl FileJournal {
         let path = directory.join("erased");
         let origin = Hash::of(origin.as_bytes());
         let safeguards = SafeguardFile::new(directory);
-        let journal = Self { path, origin, length: Mutex::new(None), safeguards };
+        let recorded_length = RecordedLength::of(&path);
+        let recorded = recorded_length.read();
+        let (length, is_truncated) = (Mutex::new(None), Mutex::new(false));
+        let journal = Self { path, origin, length, recorded_length, is_truncated, safeguards };
         let (_, whole) = journal.read()?;
         *journal.length() = Some(whole);
+        *journal.is_truncated() = whole < recorded;
         Ok(journal)
     }
 
     fn length(&self) -> std::sync::MutexGuard<'_, Option<u64>> {
         self.length.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
+    }
+
+    fn is_truncated(&self) -> std::sync::MutexGuard<'_, bool> {
+        self.is_truncated.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
+    }
+
+    /// Makes the loss of erasure records permanent knowledge, before anything is appended to either journal.
+    fn record_gap(&self) -> Result<(), JournalError> {
+        let mut is_truncated = self.is_truncated();
+        if *is_truncated {
+            self.safeguards.append(&[GAP.to_vec()])?;
+            self.recorded_length.record(0);
+            *is_truncated = false;
+        }
+        Ok(())
     }
 
     fn io(&self, source: io::Error) -> JournalError {
@@ -308,12 +335,13 @@ impl Journal for FileJournal {
             return Ok(());
         }
         let bytes: Vec<u8> = records.iter().flat_map(encode).collect();
+        self.record_gap()?;
         let mut length = self.length();
         let whole = length.take().ok_or(JournalError::Failed)?;
         let written = self.write(whole, &bytes);
         // Once what a failed write left is cut off, the next one can be tried.
         *length = written.as_ref().ok().copied().or_else(|| self.cut_to(whole).ok());
-        written.map(drop).map_err(|source| self.io(source))
+        written.map(|whole| self.recorded_length.record(whole)).map_err(|source| self.io(source))
     }
 
     fn is_replaying(&self) -> bool {
@@ -337,11 +365,14 @@ impl Journal for FileJournal {
     }
 
     fn append_safeguards(&self, records: &[Vec<u8>]) -> Result<(), JournalError> {
+        self.record_gap()?;
         self.safeguards.append(records)
     }
 
     fn safeguards(&self) -> Result<Vec<Vec<u8>>, JournalError> {
-        self.safeguards.read()
+        let mut records = self.safeguards.read()?;
+        records.extend(self.is_truncated().then(|| GAP.to_vec()));
+        Ok(records)
     }
 }
 

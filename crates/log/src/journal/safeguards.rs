@@ -9,35 +9,51 @@ use std::{
 
 use attestry_proof::hash::{HASH_BYTES, Hash};
 
-use super::JournalError;
+use super::{GAP, JournalError, length::RecordedLength};
 
 const LENGTH_BYTES: usize = 4;
 
 pub(super) struct SafeguardFile {
     path: PathBuf,
-    /// Bytes of whole records, once the file has been read.
-    length: Mutex<Option<u64>>,
+    recorded_length: RecordedLength,
+    /// Where the next record goes, once the file has been read.
+    end: Mutex<Option<End>>,
+}
+
+#[derive(Clone, Copy)]
+struct End {
+    /// Bytes of whole records.
+    whole: u64,
+    /// Whether the file has been longer.
+    is_truncated: bool,
 }
 
 impl SafeguardFile {
     pub(super) fn new(directory: &Path) -> Self {
-        Self { path: directory.join("safeguards"), length: Mutex::new(None) }
+        let path = directory.join("safeguards");
+        Self { recorded_length: RecordedLength::of(&path), path, end: Mutex::new(None) }
     }
 
     pub(super) fn read(&self) -> Result<Vec<Vec<u8>>, JournalError> {
-        Ok(self.parse()?.0)
+        let (mut records, end) = self.parse()?;
+        records.extend(end.is_truncated.then(|| GAP.to_vec()));
+        Ok(records)
     }
 
     pub(super) fn append(&self, records: &[Vec<u8>]) -> Result<(), JournalError> {
-        let mut length = self.length.lock().unwrap_or_else(PoisonError::into_inner);
-        let whole = match *length {
-            Some(whole) => whole,
+        let mut known = self.end.lock().unwrap_or_else(PoisonError::into_inner);
+        let end = match *known {
+            Some(end) => end,
             None => self.parse()?.1,
         };
-        *length = Some(whole);
-        let bytes: Vec<u8> = records.iter().flat_map(|record| encode(record)).collect();
-        self.write(whole, &bytes).map_err(|source| self.io(source))?;
-        *length = Some(whole + bytes.len() as u64);
+        *known = Some(end);
+        let gap = end.is_truncated.then_some(GAP);
+        let records = gap.into_iter().chain(records.iter().map(Vec::as_slice));
+        let bytes: Vec<u8> = records.flat_map(encode).collect();
+        self.write(end.whole, &bytes).map_err(|source| self.io(source))?;
+        let whole = end.whole + bytes.len() as u64;
+        self.recorded_length.record(whole);
+        *known = Some(End { whole, is_truncated: false });
         Ok(())
     }
 
@@ -55,8 +71,9 @@ impl SafeguardFile {
         }
     }
 
-    /// The records, and the bytes that they fill. A broken record with no whole one after it was never acknowledged.
-    fn parse(&self) -> Result<(Vec<Vec<u8>>, u64), JournalError> {
+    /// The records, and where they end. A broken record with no whole one after it was never acknowledged.
+    fn parse(&self) -> Result<(Vec<Vec<u8>>, End), JournalError> {
+        let recorded = self.recorded_length.read();
         let bytes = match fs::read(&self.path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
             read => read.map_err(|source| self.io(source))?,
@@ -68,7 +85,7 @@ impl SafeguardFile {
         }
         match (at..bytes.len()).any(|later| decode(&bytes[later..]).is_some()) {
             true => Err(JournalError::Damaged { path: self.path.clone(), at: at as u64 }),
-            false => Ok((records, at as u64)),
+            false => Ok((records, End { whole: at as u64, is_truncated: (at as u64) < recorded })),
         }
     }
 
@@ -95,6 +112,20 @@ mod tests {
     use super::*;
 
     #[test]
+    fn an_older_copy_has_a_gap_that_later_records_do_not_hide() {
+        let directory = tempfile::tempdir().unwrap();
+        let (open, path) =
+            (|| SafeguardFile::new(directory.path()), directory.path().join("safeguards"));
+        open().append(&[b"first".to_vec()]).unwrap();
+        let older = fs::read(&path).unwrap();
+        open().append(&[b"second".to_vec()]).unwrap();
+        fs::write(&path, older).unwrap();
+        assert_eq!(open().read().unwrap(), [b"first", GAP]);
+        open().append(&[b"a longer third".to_vec()]).unwrap();
+        assert_eq!(open().read().unwrap(), [b"first", GAP, b"a longer third"]);
+    }
+
+    #[test]
     fn a_torn_last_record_is_replaced_and_damage_before_it_is_refused() {
         let directory = tempfile::tempdir().unwrap();
         let open = || SafeguardFile::new(directory.path());
@@ -105,6 +136,7 @@ mod tests {
         let end_of_first = encode(&first).len();
         for cut in end_of_first..whole.len() {
             fs::write(&path, &whole[..cut]).unwrap();
+            RecordedLength::of(&path).record(end_of_first as u64);
             open().append(std::slice::from_ref(&third)).unwrap();
             assert_eq!(open().read().unwrap(), [first.clone(), third.clone()], "cut at {cut}");
         }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use attestry_log::journal::Journal;
+use attestry_log::journal::{GAP, Journal};
 use attestry_proof::{hash::Hash, size::LeafIndex};
 use attestry_store::ledger::{Ledger, StoreError};
 use uuid::Uuid;
@@ -13,6 +13,8 @@ use crate::{ServiceError, kernel::safeguards::Safeguard};
 #[derive(Debug, Default)]
 pub struct Safeguards {
     records: Vec<Safeguard>,
+    /// The size and root at each start of a service since the journal last lost records.
+    starts: Vec<(u64, Hash)>,
 }
 
 impl Safeguards {
@@ -22,17 +24,25 @@ impl Safeguards {
     /// The journal fails, or has a record that this version does not know.
     pub fn read(journal: &dyn Journal) -> Result<Self, ServiceError> {
         let mut records: Vec<Safeguard> = Vec::new();
+        let mut starts = Vec::new();
         for bytes in journal.safeguards()? {
+            if bytes == GAP {
+                starts.clear();
+                continue;
+            }
             let record = serde_json::from_slice(&bytes).map_err(|error| {
                 let reason = format!("{error}; use the version of Attestry that wrote it");
                 ServiceError::Malformed { what: "journal of safeguards", reason }
             })?;
+            if let Safeguard::Started { size, root, .. } = &record {
+                starts.push((*size, root.0));
+            }
             match record {
                 Safeguard::Refused { leaf } => records.retain(|it| it.leaf() != Some(leaf.0)),
                 record => records.push(record),
             }
         }
-        Ok(Self { records })
+        Ok(Self { records, starts })
     }
 
     /// Whether it belongs to another log than the one whose entry 0 has this leaf hash.
@@ -71,15 +81,13 @@ impl Safeguards {
         self.records.iter().filter_map(owner).collect()
     }
 
-    /// Whether it was being written by the time that the ledger ends.
+    /// Whether it has been written without a gap since the ledger ends, or longer.
     ///
     /// # Errors
     /// A failing store.
     pub async fn reaches_back_to(&self, ledger: &dyn Ledger) -> Result<bool, StoreError> {
-        for record in &self.records {
-            if let Safeguard::Started { size, root, .. } = record
-                && had_head(ledger, *size, root.0).await?
-            {
+        for &(size, root) in &self.starts {
+            if had_head(ledger, size, root).await? {
                 return Ok(true);
             }
         }
