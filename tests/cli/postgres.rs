@@ -1,6 +1,11 @@
 //! The service on PostgreSQL as an operator runs it: over TLS, with a password, as a user without special rights.
 
-use std::{fs, net::TcpListener, process::Command};
+use std::{
+    fs,
+    io::{Read as _, Write as _},
+    net::{TcpListener, TcpStream},
+    process::Command,
+};
 
 use crate::cli::{
     cluster::Cluster,
@@ -207,7 +212,14 @@ fn a_process_that_another_has_overtaken_serves_nothing_more() {
     let first = std::mem::replace(&mut scene.service, rival);
     scene.run("me", &["withdraw", &submission, "--yes"]).exits(DONE);
     scene.service.stop();
+    // A request that is waiting when it wakes up must not get the outdated checkpoint either.
+    let mut waiting = TcpStream::connect(first.url().trim_start_matches("http://")).unwrap();
+    waiting.write_all(b"GET /checkpoint HTTP/1.1\r\nHost: localhost\r\n\r\n").unwrap();
+    waiting.set_read_timeout(Some(TIMEOUT)).unwrap();
     first.signal("CONT");
+    let mut status = [0; 12];
+    waiting.read_exact(&mut status).unwrap();
+    assert_eq!(&status, b"HTTP/1.1 503");
     until("the first process stops", || {
         assert_ne!(get(format!("{}/health/ready", first.url())).0, 200);
         (get(format!("{}/health/live", first.url())).0 == 503).then_some(())

@@ -9,8 +9,10 @@ use super::AppState;
 const ABOUT_THIS_NODE: [&str; 3] = ["/health", "/metrics", "/assets/"];
 /// Routes that append. The append checks the ledger in its own transaction, so a single node can save the query.
 const APPENDING: [&str; 3] = ["/api/v1/attestations", "/api/v1/statements", "/entries"];
-/// Routes that a single node answers from memory.
-const FROM_MEMORY: [&str; 2] = ["/checkpoint", "/.well-known/scitt-keys"];
+/// A route whose answer does not change while the service runs.
+const KEYS: &str = "/.well-known/scitt-keys";
+/// Answered from memory, which is current as long as no other process can have written to the database.
+const CHECKPOINT: &str = "/checkpoint";
 
 pub(super) async fn before(
     app: &AppState,
@@ -20,8 +22,10 @@ pub(super) async fn before(
     if ABOUT_THIS_NODE.iter().any(|route| path.starts_with(route)) {
         return Ok(());
     }
-    let needs_no_query =
-        method == Method::POST && APPENDING.contains(&path) || FROM_MEMORY.contains(&path);
+    let can_lose_claim = app.service.ledger().fence().is_some_and(|it| it.can_lose_claim());
+    let needs_no_query = method == Method::POST && APPENDING.contains(&path)
+        || path == KEYS
+        || path == CHECKPOINT && !can_lose_claim;
     if needs_no_query && !app.service.is_node() {
         return Ok(app.service.log().refuse_if_lost()?);
     }

@@ -32,9 +32,21 @@ pub struct Fence {
     on_new_server: OnceLock<Box<dyn Fn() + Send + Sync>>,
     /// The heads that this process may have committed, but has not acknowledged.
     attempted: Mutex<Vec<Head>>,
+    can_lose_claim: bool,
 }
 
 impl Fence {
+    /// For a database server, on which the claim of a process ends with its sessions.
+    pub(crate) fn of_server() -> Self {
+        Self { can_lose_claim: true, ..Self::default() }
+    }
+
+    /// Whether another process can take over the database while this one runs.
+    #[must_use]
+    pub const fn can_lose_claim(&self) -> bool {
+        self.can_lose_claim
+    }
+
     /// Checks against this anchor from now on, for as long as it lives.
     pub fn anchor_to(&self, anchor: Weak<dyn Anchor>) {
         *self.anchor.lock().unwrap_or_else(PoisonError::into_inner) = Some(anchor);

@@ -31,7 +31,6 @@ const HAS_HEAD: &str = "SELECT EXISTS (SELECT 1 FROM batches WHERE size = $1 AND
     coalesce((SELECT size FROM head WHERE only_row = 1), 0)";
 
 /// What the pools of one process know of their server.
-#[derive(Default)]
 pub(super) struct Watch {
     pub fence: Arc<Fence>,
     state: Mutex<State>,
@@ -44,6 +43,12 @@ struct State {
     /// Connections from before this time may lead to a former primary.
     retired_at: Option<Instant>,
     sampled_at: Option<Instant>,
+}
+
+impl Default for Watch {
+    fn default() -> Self {
+        Self { fence: Arc::new(Fence::of_server()), state: Mutex::default() }
+    }
 }
 
 impl Watch {
