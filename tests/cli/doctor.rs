@@ -122,17 +122,19 @@ fn it_names_the_store_that_is_missing() {
 }
 
 #[test]
-fn it_notices_an_emptied_vault_and_a_lost_erasure_journal_as_a_start_does() {
+fn it_notices_the_lost_and_damaged_files_that_a_start_refuses() {
     let (scene, [_, erased]) = office();
     erase(&scene, &erased);
     assert!(failed(&doctor(&scene.path("log"), &[])).is_empty());
-    let (directory, settings) = scene.killed();
+    let Scene { directory, service, .. } = scene;
+    service.stop();
     let at = |name: &str| directory.path().join(name);
     let data = at("log");
     for (missing, check, words) in [
         ("log.guard/erased", "guard", "lacks the erasure order"),
         ("log/vault/objects", "vault", "the database lists stored files"),
         ("log/vault", "vault", "the database lists stored files"),
+        ("log/keyring.db", "database", "is missing or empty"),
     ] {
         fs::rename(at(missing), at("aside")).unwrap();
         let start = attestry(&["serve", "--listen", "127.0.0.1:0", "--data", text(&data)]);
@@ -142,10 +144,28 @@ fn it_notices_an_emptied_vault_and_a_lost_erasure_journal_as_a_start_does() {
         fs::rename(at("aside"), at(missing)).unwrap();
     }
 
+    let root_keys = contents(&at("log/kek"));
+    for (file, bytes, words) in [
+        ("log/keyring.db", &[][..], "is missing or empty"),
+        ("log/search.db", &[7; 9000], "search.db is damaged"),
+        ("log/tokens.db", &[7; 9000], "tokens.db is damaged"),
+    ] {
+        fs::rename(at(file), at("aside")).unwrap();
+        fs::write(at(file), bytes).unwrap();
+        let start = attestry(&["serve", "--listen", "127.0.0.1:0", "--data", text(&data)]);
+        assert_ne!(start.says(words).code, DONE);
+        assert!(doctor(&data, &[])["database"].contains(words), "{file}");
+        for suffix in ["-wal", "-shm"] {
+            let _absent = fs::remove_file(at(&format!("{file}{suffix}")));
+        }
+        fs::rename(at("aside"), at(file)).unwrap();
+    }
+    assert!(contents(&at("log/kek")) == root_keys);
+
     // An operator who accepts the loss can start, but the check still fails.
     fs::remove_dir_all(at("log/vault/objects")).unwrap();
     fs::create_dir(at("log/vault/objects")).unwrap();
-    let scene = Scene::resumed(directory, settings);
+    let scene = Scene::resumed(directory, Vec::new());
     assert!(doctor(&scene.path("log"), &[])["vault"].contains("sampled files"));
 }
 

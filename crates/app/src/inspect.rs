@@ -192,6 +192,13 @@ impl Stores {
             return Ok(Finding::ok(format_args!("{name}, 0 entries")));
         };
         self.wrapped_root().await?;
+        if let Some(mut keyring) = self.inspector(&self.storage.keyring()).await?
+            && ledger.has_members().await?
+            && !keyring.has_keys().await?
+        {
+            return Err(crate::stores::lost_keyring().into());
+        }
+        Inspector::check_rebuildable(&self.storage.ledger()).await?;
         let current = ledger.geneses().await?.pop().ok_or(OpenError::NoGenesis)?;
         let found = current.origin.as_str().to_owned();
         if let Some(required) = self.origin.clone().filter(|it| *it != found) {
@@ -260,7 +267,16 @@ impl Stores {
         let check = |it: &dyn Journal| journal::require_orders(it.path(), &it.records()?, &orders);
         match &self.backends.guard {
             Some(bucket) => check(bucket.guard(first.origin.as_str())?.journal())?,
-            None => check(&FileJournal::open(&self.storage.guard, first.origin.as_str())?)?,
+            None => {
+                let journal = FileJournal::open(&self.storage.guard, first.origin.as_str())?;
+                check(&journal)?;
+                if journal.safeguards()?.last().is_some_and(|record| record == journal::GAP) {
+                    return Ok(Verdict::Failed.because(
+                        format_args!("a journal in {place} is missing or is an older copy, so a restore would suspend all work"),
+                        "Put the current journal back. If you have none, start the service and take a new backup.",
+                    ));
+                }
+            }
         }
         if self.backends.guard.is_none() && is_on_same_disk(&self.storage.guard, &self.storage.data)
         {

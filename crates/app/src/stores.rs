@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use attestry_proof::size::LeafIndex;
 use attestry_store::{
     files::Files,
     keyring::Keyring,
-    ledger::Ledger,
+    ledger::{Ledger, StoreError},
     postgres::{self, Database},
     sqlite::{files::SqliteFiles, keyring::SqliteKeyring, ledger::SqliteLedger},
 };
@@ -52,18 +53,29 @@ impl Stores {
     }
 
     /// A separate step, so that a start that the log refuses creates no keyring file.
+    ///
+    /// A log with members has had a key since its first start. Without one, the keyring is lost, and a start would
+    /// replace the root key that every copy of the keyring needs.
     pub(super) async fn open_keyring(
         &mut self,
         storage: &Storage,
     ) -> Result<Arc<dyn Keyring>, StartError> {
-        match self {
+        let has_members = !self.ledger().keys(LeafIndex(0), 1).await?.is_empty();
+        let keyring: Arc<dyn Keyring> = match self {
+            Self::Sqlite { .. } if has_members && !storage.keyring().exists() => {
+                return Err(lost_keyring().into());
+            }
             Self::Sqlite { keyring, .. } => {
                 let opened = Arc::new(SqliteKeyring::open(&storage.keyring()).await?);
                 *keyring = Some(Arc::clone(&opened));
-                Ok(opened)
+                opened
             }
-            Self::Postgres { stores, .. } => Ok(stores.keyring()),
+            Self::Postgres { stores, .. } => stores.keyring(),
+        };
+        if has_members && keyring.epoch_samples().await?.is_empty() {
+            return Err(lost_keyring().into());
         }
+        Ok(keyring)
     }
 
     pub(super) async fn close(self) {
@@ -77,4 +89,10 @@ impl Stores {
             Self::Postgres { stores, .. } => stores.close().await,
         }
     }
+}
+
+pub(super) fn lost_keyring() -> StoreError {
+    let reason = "the keyring (keyring.db on SQLite) is missing or empty, so nothing stored can be decrypted. \
+        Put it back, or restore a backup";
+    StoreError::unusable(reason.to_owned())
 }

@@ -14,6 +14,7 @@ use crate::{
     files::ObjectId,
     keyring::{Epoch, WrappedSubmissionKey, tree::ROOT_ID},
     ledger::StoreError,
+    sqlite::{ledger::TOKENS_FILE, pool::rebuildable, search::FILE_NAME as SEARCH_FILE},
 };
 
 /// A connection to a ledger, a keyring, or a PostgreSQL database that holds both.
@@ -51,6 +52,38 @@ impl Inspector {
             options = options.filename(format!("file:{path}?readonly_shm=1"));
         }
         Ok(Self::Sqlite(SqliteConnection::connect_with(&options).await?))
+    }
+
+    /// Checks that the files beside this ledger that the service can create anew are databases, if they exist.
+    pub async fn check_rebuildable(ledger: &Path) -> Result<(), StoreError> {
+        for file in [TOKENS_FILE, SEARCH_FILE].map(|name| ledger.with_file_name(name)) {
+            let read = async {
+                let schema = || sqlx::query_scalar("SELECT count(*) FROM sqlite_master");
+                let _tables: Vec<i64> = match Self::of_file(&file).await? {
+                    Self::Sqlite(mut connection) => schema().fetch_all(&mut connection).await?,
+                    Self::Postgres(_) => Vec::new(),
+                };
+                Ok::<(), StoreError>(())
+            };
+            if file.exists() {
+                rebuildable(&file, read).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether anyone has enrolled a key.
+    pub async fn has_members(&mut self) -> Result<bool, StoreError> {
+        let found: Vec<bool> =
+            rows!(self, sqlx::query_scalar("SELECT EXISTS (SELECT 1 FROM signing_keys)"))?;
+        Ok(found.contains(&true))
+    }
+
+    /// Whether the keyring has any key.
+    pub async fn has_keys(&mut self) -> Result<bool, StoreError> {
+        let found: Vec<bool> =
+            rows!(self, sqlx::query_scalar("SELECT EXISTS (SELECT 1 FROM submission_keys)"))?;
+        Ok(found.contains(&true))
     }
 
     pub async fn log_size(&mut self) -> Result<TreeSize, StoreError> {
@@ -125,8 +158,7 @@ impl Inspector {
 
     /// The root of the keyring's tree. A keyring of the first release has none.
     pub async fn wrapped_root(&mut self) -> Result<Option<WrappedSubmissionKey>, StoreError> {
-        let _is_keyring: Vec<bool> =
-            rows!(self, sqlx::query_scalar("SELECT EXISTS (SELECT 1 FROM submission_keys)"))?;
+        let _is_keyring = self.has_keys().await?;
         let mut roots: Vec<(i64, Vec<u8>)> =
             rows!(self, sqlx::query_as("SELECT epoch, wrapped FROM key_nodes WHERE level = 2"))
                 .unwrap_or_default();

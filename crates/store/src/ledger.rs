@@ -160,6 +160,13 @@ impl StoreError {
         Self::Engine(sqlx::Error::PoolTimedOut)
     }
 
+    /// The database must not be used, for this reason.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn unusable(reason: String) -> Self {
+        Self::Engine(sqlx::Error::InvalidArgument(reason))
+    }
+
     /// Whether the database is out of reach for now.
     #[must_use]
     pub fn is_unavailable(&self) -> bool {

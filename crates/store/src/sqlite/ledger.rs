@@ -18,7 +18,7 @@ use crate::{db::Pool, ledger::StoreError, sql::identity::tokens::SpentTokens};
 const READERS: u32 = 4;
 
 /// The file of spent tokens.
-const TOKENS_FILE: &str = "tokens.db";
+pub(crate) const TOKENS_FILE: &str = "tokens.db";
 
 /// The last step of each release before format version 3, with the statement that notes its version.
 const EARLIER_RELEASES: [(i64, &str); 2] =
@@ -74,7 +74,8 @@ impl SqliteLedger {
             return Err(error);
         }
         let readers = pool::open(path, PoolRole::Readers { connections: READERS }).await?;
-        let tokens = pool::open(&path.with_file_name(TOKENS_FILE), PoolRole::Tokens).await?;
+        let file = path.with_file_name(TOKENS_FILE);
+        let tokens = pool::rebuildable(&file, pool::open(&file, PoolRole::Tokens)).await?;
         migrations::tokens().run(&tokens).await?;
         let tokens = SpentTokens::new(Pool::Sqlite(tokens));
         let search = SearchTerms::beside(path).await?;

@@ -29,7 +29,7 @@ use crate::{
 };
 
 /// Name of the file, beside the ledger's.
-const FILE_NAME: &str = "search.db";
+pub(crate) const FILE_NAME: &str = "search.db";
 /// Blocks with a term that are counted to find the rarest of several.
 const COUNTED_MAX: u32 = 2_000;
 /// Submissions of a block: one for each bit of an integer.
@@ -71,7 +71,7 @@ impl SearchTerms {
     /// Opens or creates the file beside the ledger at `ledger`.
     pub(crate) async fn beside(ledger: &Path) -> Result<Self, StoreError> {
         let path = ledger.with_file_name(FILE_NAME);
-        let writer = pool::open_derived(&path).await?;
+        let writer = pool::rebuildable(&path, pool::open_derived(&path)).await?;
         migrations::search().run(&writer).await?;
         let readers = pool::open(&path, PoolRole::Readers { connections: 2 }).await?;
         Ok(Self { writer: Pool::Sqlite(writer), readers: Pool::Sqlite(readers) })
