@@ -186,11 +186,17 @@ fn show(applied: &Recovered, output: &Output) {
     ] {
         output.row(name, count, 0);
     }
-    if !applied.undone_replacements.is_empty() {
-        output.caution("The replacements of these lost keys are undone, and their work is suspended. Their holders cannot sign in or withdraw until officers approve a replacement again:");
-        for key in &applied.undone_replacements {
-            output.line(format_args!("  {}", key.0));
-        }
+    for hold in &applied.lost_holds {
+        output.caution(format_args!(
+            "The legal hold {hold} could not be placed again, so the work that it may cover is suspended. A legal officer must place it again."
+        ));
+    }
+    for key in &applied.undone_replacements {
+        output.caution(format_args!(
+            "The replacement of the lost key {} is undone, so its holder cannot withdraw, and their work is suspended. \
+             Officers must approve the replacement again, unless the holder's identity was erased.",
+            key.0
+        ));
     }
     if !applied.follow_up.is_empty() {
         output.caution("The cases of some erasures are lost, with their deletion requests and certificates. A legal officer must ask the recipients again. See:");

@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use crate::cli::{
     cluster::Schema,
+    doctor::doctor,
     export::{export, files},
     prepared::Prepared,
     releases::Released,
@@ -373,12 +374,52 @@ fn work_is_suspended_while_an_undone_key_replacement_keeps_its_contractor_from_w
     let revoke = ["key", "revoke", &scene.thumbprint("carl-next"), "--reason", "left-program"];
     fails(scene.run("eve", &revoke), REFUSED, "their identity was erased");
 
+    scene.run("cara-new", &["withdraw", &caras, "--yes"]).exits(DONE);
+    let place =
+        ["hold", "place", "--program", "pilot", "--contractor", &scene.thumbprint("cara-new")];
+    let hold = scene.run("lena", &[&place[..], &MATTER].concat()).exits(DONE).json();
+
     let (scene, restored) = after_loss(scene, &[], &SECOND);
+    assert_eq!(restored["applied"]["lost_holds"], json!([hold["hold"]]), "{restored}");
+    // Settling the lost hold and the undone replacements does not release the withdrawn work.
+    let [held, withdrawn, keyless] =
+        [0, 1, 2].map(|at| restored["applied"]["cases"][at].as_str().unwrap());
+    assert_eq!(restored["applied"]["suspended"], 2, "{restored}");
     assert_eq!(restored["applied"]["undone_replacements"], json!(lost), "{restored}");
     assert_eq!([state(&scene, &caras), state(&scene, &carls)], ["quarantined", "quarantined"]);
     fails(replace(&scene, "carl"), REFUSED, "identity was erased");
     replace(&scene, "cara").exits(DONE);
+    for case in [held, keyless] {
+        step(&scene, case, "rejected", "not-shown", &["--because", "It was repeated."]);
+        step(&scene, case, "closed", "parties-told", &[]);
+    }
+    until("the release", || (state(&scene, &carls) != "quarantined").then_some(()));
+    assert_eq!(state(&scene, &caras), "quarantined", "{withdrawn}");
     scene.run("cara-new", &["withdraw", &caras, "--yes"]).exits(DONE);
+}
+
+#[test]
+fn an_older_copy_of_a_journal_suspends_all_work_even_after_a_start() {
+    for (journal, is_started) in [("safeguards", false), ("safeguards", true), ("erased", false)] {
+        let (scene, [withdrawn, erased]) = office();
+        backup(&scene, &[]);
+        let file = scene.path("log.guard").join(journal);
+        let older = fs::read(&file).unwrap_or_default();
+        match journal {
+            "erased" => erase(&scene, &erased),
+            _ => drop(scene.run("cara", &["withdraw", &withdrawn, "--yes"]).exits(DONE)),
+        }
+        let (directory, settings) = scene.killed();
+        fs::write(&file, older).unwrap();
+        assert!(doctor(&directory.path().join("log"), &[])["guard"].starts_with("failed"));
+        if is_started {
+            Service::start(&directory.path().join("log")).kill();
+        }
+        fs::remove_dir_all(directory.path().join("log")).unwrap();
+        let restored = on(directory.path(), "restore", &SECOND).exits(DONE).json();
+        assert_eq!(restored["succession"]["journal_complete"], false, "{journal}: {restored}");
+        assert_eq!(state(&Scene::resumed(directory, settings), &withdrawn), "quarantined");
+    }
 }
 
 #[test]

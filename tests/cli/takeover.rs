@@ -120,6 +120,29 @@ fn a_lost_key_is_replaced_once_two_officers_approved() {
 }
 
 #[test]
+fn a_key_that_was_rotated_before_the_loss_is_not_the_one_to_replace() {
+    let mut loss = Loss::new();
+    for officer in ["lena", "leo"] {
+        loss.approve(officer, &loss.found).exits(DONE);
+    }
+    new_key(&loss.scene, "rotated");
+    loss.scene.run("cara", &["key", "rotate", "--to", &loss.scene.key("rotated")]).exits(DONE);
+    let rotated = loss.scene.thumbprint("rotated");
+    loss.scene.run("rotated", &["key", "revoke", &rotated, "--reason", "lost"]).exits(DONE);
+    for refused in [loss.replace("found"), loss.approve("lena", &loss.found)] {
+        let refused = refused.exits(REFUSED).json();
+        assert!(error(&refused).contains(&rotated), "{refused}");
+    }
+
+    loss.lost = rotated;
+    for officer in ["lena", "leo"] {
+        loss.approve(officer, &loss.found).exits(DONE);
+    }
+    loss.replace("found").exits(DONE);
+    loss.scene.run("found", &["withdraw", &loss.submission, "--yes"]).exits(DONE);
+}
+
+#[test]
 fn approvals_by_others_than_two_officers_are_refused() {
     let loss = Loss::new();
     let scene = &loss.scene;

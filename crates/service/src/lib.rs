@@ -171,7 +171,7 @@ impl Service {
         let audit =
             AuditService::new(&kernel, &transparency, &identity, &intake, &releases, &legal);
         let registration =
-            RegistrationService::new(&kernel, &intake, &clearance, &releases, &legal);
+            RegistrationService::new(&kernel, &identity, &intake, &clearance, &releases, &legal);
         let portal = PortalService::new(&kernel, &identity, &notifications, &intake, &legal);
         let mut sweeper = Runner::new(Tick::default());
         sweeper.spawn(&intake, Box::new(jobs::Sweep));

@@ -51,6 +51,9 @@ pub struct Recovered {
     pub withdrawals: u64,
     /// Legal holds placed.
     pub holds: u64,
+    /// Legal holds that could not be placed again. The work that they may have covered is suspended.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub lost_holds: Vec<MatterId>,
     /// Legal holds released.
     pub hold_releases: u64,
     /// Keys revoked or rotated.
@@ -99,6 +102,10 @@ pub(crate) struct Doubtful {
     pub everything: bool,
     pub programs: BTreeSet<String>,
     pub submissions: BTreeSet<Uuid>,
+    /// Work whose withdrawal could not be logged again.
+    pub withdrawn: BTreeSet<Uuid>,
+    /// Work whose contractor has no valid key, because a replacement was undone.
+    pub keyless: BTreeSet<Uuid>,
     /// The ground of the claim, for those that one quarantined.
     pub grounds: std::collections::BTreeMap<Uuid, String>,
 }

@@ -158,6 +158,9 @@ impl IdentityService {
             self.revoke_lost(&record, approvers_valid).await?;
             return Ok(heir);
         }
+        if self.kernel.ledger.key(to).await?.is_none() {
+            self.require_latest(lost).await?;
+        }
         let now = self.kernel.clock.now();
         let body = KeyEnrolled {
             key: NamedKey::new(key),

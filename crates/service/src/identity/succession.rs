@@ -18,6 +18,20 @@ impl IdentityService {
         Ok(record)
     }
 
+    /// Refuses to replace a key whose work has moved on to a later key: the replacement would get none of it. If that
+    /// key is still valid, its holder has not lost it, which the enrollment refuses.
+    pub(crate) async fn require_latest(&self, lost: Thumbprint) -> Result<(), ServiceError> {
+        let latest = self.latest_key(lost).await?;
+        let key = latest.key.thumbprint();
+        if key == lost || latest.revoked.is_none() {
+            return Ok(());
+        }
+        let reason = format!(
+            "{lost} was rotated or replaced earlier, and the key {key} took over its work; replace that key instead"
+        );
+        Err(ServiceError::Malformed { what: "the replacement", reason })
+    }
+
     /// The key that this one was rotated to, or that took over from it after a loss.
     async fn successor(&self, key: &KeyRecord) -> Result<Option<Thumbprint>, ServiceError> {
         let Some(end) = key.revoked else { return Ok(None) };

@@ -141,13 +141,16 @@ impl Service {
             }
             (Payload::Withdrawal(said), Subject::Submission(id)) => {
                 if signer.is_none() {
-                    doubtful.submissions.insert(id);
+                    doubtful.withdrawn.insert(id);
                 }
                 (self.withdrawal(signer, id, said.body()).await?, &mut recovered.withdrawals)
             }
             (Payload::Hold(said), _) => {
                 let judged = self.hold_again(signer, said.body()).await?;
                 if judged.is_none() {
+                    if kernel.ledger.legal().hold(said.body().hold.0).await?.is_none() {
+                        recovered.lost_holds.push(said.body().hold);
+                    }
                     self.doubt_held(said.body(), doubtful).await?;
                 } else {
                     self.legal.note_effect_of_hold(&payload, leaf_hash).await?;
@@ -158,6 +161,7 @@ impl Service {
                 (self.download(said.body(), released).await?, &mut events)
             }
             (Payload::HoldRelease(said), _) => {
+                recovered.lost_holds.retain(|hold| *hold != said.body().hold);
                 let judged = match signer {
                     Some(key) => {
                         if_allowed(self.legal.judge_hold_release(&key, said.body()).await)?
@@ -241,7 +245,7 @@ impl Service {
         let mut owner = Some(key.key.thumbprint());
         while let Some(key) = owner {
             let work = self.kernel.ledger.submissions_of(key, LeafIndex(u64::MAX), u32::MAX);
-            doubtful.submissions.extend(work.await?.into_iter().map(|record| record.id));
+            doubtful.keyless.extend(work.await?.into_iter().map(|record| record.id));
             owner = self.kernel.key(key).await?.replaces;
         }
         if !recovered.undone_replacements.contains(&lost) {
@@ -332,18 +336,29 @@ impl Service {
         Ok(letters.map(|letters| (vec![], std::iter::once(place).chain(letters).collect())))
     }
 
+    async fn doubt_all_programs(&self, doubtful: &mut Doubtful) -> Result<(), ServiceError> {
+        let all = self.kernel.ledger.people().programs("", u32::MAX).await?;
+        doubtful.programs.extend(all.into_iter().map(|program| program.name));
+        Ok(())
+    }
+
     async fn doubt_held(&self, said: &Hold, doubtful: &mut Doubtful) -> Result<(), ServiceError> {
         match &said.scope {
             HoldScope::Program if said.program.as_str() == OPERATIONS => {
-                let all = self.kernel.ledger.people().programs("", u32::MAX).await?;
-                doubtful.programs.extend(all.into_iter().map(|program| program.name));
+                self.doubt_all_programs(doubtful).await?;
             }
             HoldScope::Submissions(_) | HoldScope::Query(_) => {
                 doubtful.submissions.extend(said.scope.submissions().iter().map(|id| id.0));
             }
             HoldScope::Contractor(owner) => {
                 let key = self.kernel.ledger.key(owner.0).await?;
-                doubtful.programs.extend(key.map(|key| key.program));
+                let program =
+                    key.map_or_else(|| said.program.as_str().to_owned(), |key| key.program);
+                // The restored log does not know whose key it is, so it may be anyone's whom the hold can reach.
+                if program == OPERATIONS {
+                    return self.doubt_all_programs(doubtful).await;
+                }
+                doubtful.programs.insert(program);
             }
             HoldScope::Program | HoldScope::Release(_) => {
                 doubtful.programs.insert(said.program.as_str().to_owned());

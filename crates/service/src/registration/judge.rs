@@ -458,6 +458,7 @@ impl RegistrationService {
                 .into();
         }
         allowed?;
+        self.identity.require_latest(lost).await?;
         if said.program.as_str() != record.program {
             return Err(ServiceError::Malformed {
                 what: "program",

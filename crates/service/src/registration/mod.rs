@@ -12,13 +12,14 @@ pub use attestry_drafting::envelopes;
 use attestry_platform::opaque::Opaque;
 
 use crate::{
-    clearance::ClearanceService, intake::IntakeService, kernel::Kernel, legal::LegalService,
-    releases::ReleasesService,
+    clearance::ClearanceService, identity::IdentityService, intake::IntakeService, kernel::Kernel,
+    legal::LegalService, releases::ReleasesService,
 };
 
 /// The registration domain: the domains that it depends on.
 pub(crate) struct RegistrationService {
     kernel: Opaque<Arc<Kernel>>,
+    identity: Opaque<Arc<IdentityService>>,
     intake: Opaque<Arc<IntakeService>>,
     clearance: Opaque<Arc<ClearanceService>>,
     releases: Opaque<Arc<ReleasesService>>,
@@ -28,6 +29,7 @@ pub(crate) struct RegistrationService {
 impl RegistrationService {
     pub(crate) fn new(
         kernel: &Arc<Kernel>,
+        identity: &Arc<IdentityService>,
         intake: &Arc<IntakeService>,
         clearance: &Arc<ClearanceService>,
         releases: &Arc<ReleasesService>,
@@ -35,6 +37,7 @@ impl RegistrationService {
     ) -> Arc<Self> {
         Arc::new(Self {
             kernel: Opaque::new(Arc::clone(kernel)),
+            identity: Opaque::new(Arc::clone(identity)),
             intake: Opaque::new(Arc::clone(intake)),
             clearance: Opaque::new(Arc::clone(clearance)),
             releases: Opaque::new(Arc::clone(releases)),

@@ -38,6 +38,13 @@ pub(super) fn is_repeated(order: &ErasureOrdered) -> bool {
     order.case.0 == derived_id(order.approval.0, "erasures")
 }
 
+const WITHDRAWN_NOTICE: &str = "The contractor withdrew consent for the listed work after the backup, but signed with a key \
+    that the restored log lacks, so the withdrawal could not be logged again. Do not release this work. Ask the contractor \
+    to withdraw it again, or uphold this case and take it through erasure.";
+const KEYLESS_NOTICE: &str = "The contractor of the listed work cannot withdraw it, because the replacement of their lost \
+    key was undone. Approve the replacement again, and then reject this case and close it. If the contractor's identity \
+    was erased, their key cannot be replaced: keep their work suspended, or uphold this case for it.";
+
 impl LegalService {
     /// The position of the latest restore that lost entries.
     pub(super) fn last_loss(&self) -> Option<LeafIndex> {
@@ -304,25 +311,40 @@ impl LegalService {
             }
             false => "A takedown case, withdrawal or legal hold about this work was lost",
         };
-        let mut reason = reason.to_owned();
-        if !recovered.undone_replacements.is_empty() {
-            reason.push_str(
-                ", or its contractor cannot withdraw it because the replacement of their lost key was undone",
-            );
-        }
-        let notice = format!(
-            "Opened by `attestry restore`: {succession}. {reason}, so the listed work is suspended. \
+        let lost_holds = match recovered.lost_holds.is_empty() {
+            true => "",
+            false => {
+                " At least one legal hold could not be placed again: place it before you release anything."
+            }
+        };
+        let unknown = format!(
+            "{reason}, so the listed work is suspended.{lost_holds} \
              Check it against your own records, and repeat what was lost. To release all of it, \
              reject this case and close it. To release a part, take a step with a list of what \
              stays suspended. Recipients keep their copies meanwhile, except those with erased files."
         );
-        for ((program, ground), submissions) in self.doubtful_work(doubtful).await? {
-            let (work, of) = (Vec::from_iter(submissions), (program.as_str(), ground));
-            let id = |page| derived_id(leaf, &format!("suspension {program} {ground} {page}"));
-            let cases = self.suspend_by_cases(of, &notice, &work, id).await?;
-            recovered.suspended += work.len() as u64;
-            recovered.cases.extend(cases.into_iter().map(SubmissionId));
+        let only = |submissions: &BTreeSet<Uuid>| Doubtful {
+            submissions: submissions.clone(),
+            ..Doubtful::default()
+        };
+        // Each cause has cases of its own, so that settling one releases nothing that another still restricts.
+        let causes = [
+            ("suspension", doubtful, unknown.as_str()),
+            ("withdrawn", &only(&doubtful.withdrawn), WITHDRAWN_NOTICE),
+            ("keyless", &only(&doubtful.keyless), KEYLESS_NOTICE),
+        ];
+        let mut suspended = BTreeSet::new();
+        for (cause, doubtful, advice) in causes {
+            let notice = format!("Opened by `attestry restore`: {succession}. {advice}");
+            for ((program, ground), submissions) in self.doubtful_work(doubtful).await? {
+                let (work, of) = (Vec::from_iter(submissions), (program.as_str(), ground));
+                let id = |page| derived_id(leaf, &format!("{cause} {program} {ground} {page}"));
+                let cases = self.suspend_by_cases(of, &notice, &work, id).await?;
+                recovered.cases.extend(cases.into_iter().map(SubmissionId));
+                suspended.extend(work);
+            }
         }
+        recovered.suspended += suspended.len() as u64;
         Ok(())
     }
 
