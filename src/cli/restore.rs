@@ -193,8 +193,14 @@ fn show(applied: &Recovered, output: &Output) {
     }
     for key in &applied.undone_replacements {
         output.caution(format_args!(
-            "The replacement of the lost key {} is undone, so its holder cannot withdraw, and their work is suspended. \
+            "The replacement of the lost key {} is undone, so its holder has no valid key, and any work of theirs is suspended. \
              Officers must approve the replacement again, unless the holder's identity was erased.",
+            key.0
+        ));
+    }
+    for key in &applied.revoked_replacements {
+        output.caution(format_args!(
+            "The replacement key {} was revoked later, and cannot be enrolled again. Find out why before you approve another key for its holder.",
             key.0
         ));
     }

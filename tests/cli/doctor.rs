@@ -170,6 +170,36 @@ fn it_notices_the_lost_and_damaged_files_that_a_start_refuses() {
 }
 
 #[test]
+fn a_wrong_keyring_is_refused_without_harm_to_the_right_one() {
+    let Scene { directory, service, .. } = Scene::new();
+    service.stop();
+    let data = directory.path().join("log");
+    let (keyring, wal) = (data.join("keyring.db"), data.join("keyring.db-wal"));
+    let older = fs::read(&keyring).unwrap();
+    let scene = Scene::resumed(directory, Vec::new());
+    let submission = scene.submission_of("me");
+    let (directory, _) = scene.killed();
+    let refused = |words: &str| {
+        assert!(doctor(&data, &[])["database"].contains(words), "{words}");
+        let start = attestry(&["serve", "--listen", "127.0.0.1:0", "--data", text(&data)]);
+        assert_ne!(start.says(words).code, DONE);
+    };
+
+    let crashed = [&keyring, &wal].map(|file| fs::read(file).unwrap());
+    fs::write(&keyring, []).unwrap();
+    refused("is missing or empty");
+    assert!(fs::read(&wal).unwrap() == crashed[1]);
+    fs::write(&keyring, &crashed[0]).unwrap();
+    Service::start(&data).stop();
+    attestry(&["fsck", "--files", "--data", text(&data)]).exits(DONE);
+
+    fs::write(&keyring, older).unwrap();
+    refused("is an older copy");
+    fs::write(data.join(format!("keyring-lacks-{submission}")), []).unwrap();
+    assert_eq!(Scene::resumed(directory, Vec::new()).get_json("/health")["status"], "ok");
+}
+
+#[test]
 fn it_reads_a_postgres_database_that_a_service_has_claimed() {
     let (folder, schema) = (tempfile::tempdir().unwrap(), Schema::create());
     let data = folder.path().join("log");

@@ -343,24 +343,35 @@ fn a_restore_revives_no_access_and_no_answer_that_was_taken_back() {
     });
 }
 
+/// Has the two officers approve the key `MEMBER-new`, and enrolls it in place of the member's.
+fn replace(scene: &Scene, member: &str) -> Run {
+    let (lost, new) = (scene.thumbprint(member), format!("{member}-new"));
+    if !Path::new(&scene.key(&new)).exists() {
+        attestry(&["key", "new", "--out", &scene.key(&new)]).exits(DONE);
+    }
+    let approve = ["key", "approve", &lost, "--with", &scene.thumbprint(&new)];
+    let approve = [&approve[..], &["--identity", "video", "--yes"]].concat();
+    let first = scene.run("lena", &approve);
+    if first.code != DONE {
+        return first;
+    }
+    scene.run("leo", &approve).exits(DONE);
+    attestry(&[
+        "--json",
+        "key",
+        "replace",
+        &lost,
+        "--server",
+        &scene.url(),
+        "--key",
+        &scene.key(&new),
+    ])
+}
+
 #[test]
 fn work_is_suspended_while_an_undone_key_replacement_keeps_its_contractor_from_withdrawing() {
     let (scene, [caras, carls]) = office();
     backup(&scene, &[]);
-    let replace = |scene: &Scene, member: &str| {
-        let (lost, new) = (scene.thumbprint(member), format!("{member}-new"));
-        if !Path::new(&scene.key(&new)).exists() {
-            attestry(&["key", "new", "--out", &scene.key(&new)]).exits(DONE);
-        }
-        let approve = ["key", "approve", &lost, "--with", &scene.thumbprint(&new)];
-        let approve = [&approve[..], &["--identity", "video", "--yes"]].concat();
-        let first = scene.run("lena", &approve);
-        if first.code != DONE {
-            return first;
-        }
-        scene.run("leo", &approve).exits(DONE);
-        attestry(&["key", "replace", &lost, "--server", &scene.url(), "--key", &scene.key(&new)])
-    };
     let lost = ["cara", "carl"].map(|member| {
         replace(&scene, member).exits(DONE);
         scene.thumbprint(member)
@@ -396,6 +407,49 @@ fn work_is_suspended_while_an_undone_key_replacement_keeps_its_contractor_from_w
     until("the release", || (state(&scene, &carls) != "quarantined").then_some(()));
     assert_eq!(state(&scene, &caras), "quarantined", "{withdrawn}");
     scene.run("cara-new", &["withdraw", &caras, "--yes"]).exits(DONE);
+}
+
+#[test]
+fn what_a_replacement_key_did_after_the_backup_is_not_forgotten() {
+    let (scene, [amended, other]) = office();
+    let create = ["release", "create", "pilot", "--purpose", "evaluation", "--version", "2.0"];
+    backup(&scene, &[]);
+    scene.run("eve", &create).exits(DONE);
+    for member in ["lab", "cara", "carl"] {
+        replace(&scene, member).exits(DONE);
+    }
+    scene.run("lab-new", &["release", "export", "pilot", "2.0", &scene.at("second")]).exits(DONE);
+    scene.amend("cara-new", &amended, "amended").exits(DONE);
+    let stolen = scene.thumbprint("carl-new");
+    scene.run("eve", &["key", "revoke", &stolen, "--reason", "compromised"]).exits(DONE);
+
+    let (scene, restored) = after_loss(scene, &[], &SECOND);
+    let applied = &restored["applied"];
+    assert_eq!(
+        (&applied["lost_releases"], &applied["revoked_replacements"]),
+        (&json!(1), &json!([stolen])),
+        "{applied}"
+    );
+    fails(replace(&scene, "carl"), REFUSED, "was revoked before a restore");
+    let case = scene
+        .run("lena", &["case", "show", applied["cases"][0].as_str().unwrap()])
+        .json()
+        .to_string();
+    assert!(
+        case.contains("was amended after the backup")
+            && case.contains(&amended)
+            && !case.contains(&other),
+        "{case}"
+    );
+    export(&scene, &other, "pack.zip", &[]);
+    attestry(&["verify", &scene.at("pack.zip"), "--trust", &scene.trust()]).exits(DONE);
+    replace(&scene, "lab").exits(DONE);
+    erase(&scene, &other);
+    until("the deletion requests for both releases", || {
+        scene.run("lab-new", &["removals", "list"]).json().to_string().contains("2.0").then_some(())
+    });
+    let (directory, _) = scene.killed();
+    on(directory.path(), "fsck", &["--files"]).exits(DONE);
 }
 
 #[test]
@@ -771,4 +825,33 @@ fn buckets_and_a_transit_key_are_backed_up_to_buckets_and_restored() {
     let scene = Scene::resumed_by(directory, serve);
     assert_eq!(scene.custody(&id)["submission"]["withdrawn"], true);
     scene.submitted("after");
+}
+
+#[test]
+fn an_older_search_index_loses_what_was_erased_since() {
+    let (scene, [kept, erased]) = office();
+    let index = scene.path("log/search.db");
+    let terms_of = |id: &str| {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        runtime.block_on(async {
+            let url = format!("sqlite:{}?mode=ro", index.display());
+            let mut index = <sqlx::SqliteConnection as sqlx::Connection>::connect(&url).await.unwrap();
+            // All submissions of this log are in the first block.
+            let count = "SELECT count(*) FROM terms, submissions WHERE id = ? AND members & (1 << number) <> 0";
+            let id = uuid::Uuid::parse_str(id).unwrap().as_bytes().to_vec();
+            sqlx::query_scalar::<_, i64>(count).bind(id).fetch_one(&mut index).await.unwrap()
+        })
+    };
+    until("the index", || (terms_of(&kept) > 0 && terms_of(&erased) > 0).then_some(()));
+    let Scene { directory, service, .. } = scene;
+    service.stop();
+    let older = fs::read(&index).unwrap();
+    let scene = Scene::resumed(directory, Vec::new());
+    erase(&scene, &erased);
+    let Scene { directory, service, .. } = scene;
+    service.stop();
+    fs::write(&index, older).unwrap();
+    assert!(terms_of(&erased) > 0);
+    let _scene = Scene::resumed(directory, Vec::new());
+    assert!(terms_of(&erased) == 0 && terms_of(&kept) > 0);
 }

@@ -191,6 +191,9 @@ impl Stores {
             }
             return Ok(Finding::ok(format_args!("{name}, 0 entries")));
         };
+        if self.address.is_none() {
+            crate::sqlite_files::check(&self.storage).await?;
+        }
         self.wrapped_root().await?;
         if let Some(mut keyring) = self.inspector(&self.storage.keyring()).await?
             && ledger.has_members().await?

@@ -21,6 +21,7 @@ mod presence;
 pub mod reload;
 pub mod relocate;
 pub mod restore;
+mod sqlite_files;
 mod stores;
 mod upkeep;
 

@@ -29,10 +29,11 @@ impl Stores {
                 stores: database.open(&storage.data).await?,
                 _claim: Box::new(database),
             },
-            None => Self::Sqlite {
-                ledger: Arc::new(SqliteLedger::open(&storage.ledger()).await?),
-                keyring: None,
-            },
+            None => {
+                Box::pin(crate::sqlite_files::check(storage)).await?;
+                let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await?);
+                Self::Sqlite { ledger, keyring: None }
+            }
         })
     }
 
@@ -62,9 +63,6 @@ impl Stores {
     ) -> Result<Arc<dyn Keyring>, StartError> {
         let has_members = !self.ledger().keys(LeafIndex(0), 1).await?.is_empty();
         let keyring: Arc<dyn Keyring> = match self {
-            Self::Sqlite { .. } if has_members && !storage.keyring().exists() => {
-                return Err(lost_keyring().into());
-            }
             Self::Sqlite { keyring, .. } => {
                 let opened = Arc::new(SqliteKeyring::open(&storage.keyring()).await?);
                 *keyring = Some(Arc::clone(&opened));

@@ -13,13 +13,13 @@
 //! Beside it a mark says that orders are being carried out again: what a restored copy brought back
 //! cannot be told from what is there by right once the first half of it is gone.
 
-mod length;
+mod end;
 mod safeguards;
 
 use std::{
     collections::HashSet,
     fs::{self, File, OpenOptions},
-    io::{self, Read as _, Seek as _, SeekFrom, Write as _},
+    io::{self, Seek as _, SeekFrom, Write as _},
     path::{Path, PathBuf},
     sync::Mutex,
 };
@@ -30,7 +30,7 @@ use attestry_proof::{
 };
 use uuid::Uuid;
 
-use self::{length::RecordedLength, safeguards::SafeguardFile};
+use self::{end::EndFile, safeguards::SafeguardFile};
 
 /// Among the [`Journal::safeguards`], this record marks a place where records of either journal are missing.
 #[doc(hidden)]
@@ -174,8 +174,8 @@ pub struct FileJournal {
     origin: Hash,
     /// Bytes of whole records; `None` after a failed write that could not be undone.
     length: Mutex<Option<u64>>,
-    recorded_length: RecordedLength,
-    /// Whether the file was shorter than recorded, and the safeguards do not say so yet.
+    end_file: EndFile,
+    /// Whether the file lacks records that it once had, and the safeguards do not say so yet.
     is_truncated: Mutex<bool>,
     safeguards: SafeguardFile,
 }
@@ -189,13 +189,13 @@ impl FileJournal {
         let path = directory.join("erased");
         let origin = Hash::of(origin.as_bytes());
         let safeguards = SafeguardFile::new(directory);
-        let recorded_length = RecordedLength::of(&path);
-        let recorded = recorded_length.read();
+        let end_file = EndFile::of(directory, "erased");
+        let recorded = end_file.read();
         let (length, is_truncated) = (Mutex::new(None), Mutex::new(false));
-        let journal = Self { path, origin, length, recorded_length, is_truncated, safeguards };
-        let (_, whole) = journal.read()?;
-        *journal.length() = Some(whole);
-        *journal.is_truncated() = whole < recorded;
+        let journal = Self { path, origin, length, end_file, is_truncated, safeguards };
+        let bytes = journal.bytes()?;
+        *journal.length() = Some(journal.parse(&bytes)?.1);
+        *journal.is_truncated() = recorded.is_missing_from(&bytes);
         Ok(journal)
     }
 
@@ -207,12 +207,12 @@ impl FileJournal {
         self.is_truncated.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
     }
 
-    /// Makes the loss of erasure records permanent knowledge, before anything is appended to either journal.
+    /// Notes among the safeguards that erasure records were lost, before anything is appended to either journal.
     fn record_gap(&self) -> Result<(), JournalError> {
         let mut is_truncated = self.is_truncated();
         if *is_truncated {
             self.safeguards.append(&[GAP.to_vec()])?;
-            self.recorded_length.record(0);
+            self.end_file.clear();
             *is_truncated = false;
         }
         Ok(())
@@ -222,15 +222,16 @@ impl FileJournal {
         JournalError::Io { path: self.path.clone(), source }
     }
 
+    fn bytes(&self) -> Result<Vec<u8>, JournalError> {
+        match fs::read(&self.path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
+            read => read.map_err(|source| self.io(source)),
+        }
+    }
+
     /// The records, and how many bytes are whole.
-    fn read(&self) -> Result<(Vec<JournalRecord>, u64), JournalError> {
-        let mut bytes = Vec::new();
-        match File::open(&self.path) {
-            Ok(mut file) => file.read_to_end(&mut bytes).map_err(|source| self.io(source))?,
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok((Vec::new(), 0)),
-            Err(source) => return Err(self.io(source)),
-        };
-        parse(&bytes, &self.origin).map_err(|fault| match fault {
+    fn parse(&self, bytes: &[u8]) -> Result<(Vec<JournalRecord>, u64), JournalError> {
+        parse(bytes, &self.origin).map_err(|fault| match fault {
             JournalFault::Damaged { at } => JournalError::Damaged { path: self.path.clone(), at },
             JournalFault::OtherLog => JournalError::OtherLog { path: self.path.clone() },
         })
@@ -327,7 +328,7 @@ pub fn parse(bytes: &[u8], origin: &Hash) -> Result<(Vec<JournalRecord>, u64), J
 
 impl Journal for FileJournal {
     fn records(&self) -> Result<Vec<JournalRecord>, JournalError> {
-        Ok(self.read()?.0)
+        Ok(self.parse(&self.bytes()?)?.0)
     }
 
     fn append(&self, records: &[JournalRecord]) -> Result<(), JournalError> {
@@ -341,7 +342,7 @@ impl Journal for FileJournal {
         let written = self.write(whole, &bytes);
         // Once what a failed write left is cut off, the next one can be tried.
         *length = written.as_ref().ok().copied().or_else(|| self.cut_to(whole).ok());
-        written.map(|whole| self.recorded_length.record(whole)).map_err(|source| self.io(source))
+        written.map(|whole| self.end_file.record(whole, &bytes)).map_err(|source| self.io(source))
     }
 
     fn is_replaying(&self) -> bool {

@@ -14,6 +14,7 @@ use attestry_proof::{
     cose::{ContentType, Subject},
     format::{Feature, FormatVersion},
     hash::Hash,
+    key::Thumbprint,
     payload::{
         Announcement, Payload,
         fields::{Digest, KeyId, MatterId},
@@ -63,6 +64,9 @@ pub struct Recovered {
     /// Lost keys whose replacement is undone. Their work is suspended.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub undone_replacements: Vec<KeyId>,
+    /// Replacement keys that were revoked later. They cannot be enrolled again.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub revoked_replacements: Vec<KeyId>,
     /// Keys that single sign-on had suspended.
     #[serde(skip_serializing_if = "is_zero")]
     pub suspended_keys: u64,
@@ -106,8 +110,19 @@ pub(crate) struct Doubtful {
     pub withdrawn: BTreeSet<Uuid>,
     /// Work whose contractor has no valid key, because a replacement was undone.
     pub keyless: BTreeSet<Uuid>,
+    /// Work that was amended, or whose acceptance was reversed.
+    pub changed: BTreeSet<Uuid>,
+    /// For each key that an undone replacement enrolled, and each key that it was rotated to, the lost key.
+    pub stand_ins: std::collections::BTreeMap<Thumbprint, Thumbprint>,
     /// The ground of the claim, for those that one quarantined.
     pub grounds: std::collections::BTreeMap<Uuid, String>,
+}
+
+impl Doubtful {
+    /// The key by which the restored log knows this key's holder.
+    fn restored_key(&self, key: Thumbprint) -> Thumbprint {
+        self.stand_ins.get(&key).copied().unwrap_or(key)
+    }
 }
 
 /// Signs a succession with the checkpoint key, and makes the successor's first entry of it.

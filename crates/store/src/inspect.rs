@@ -39,6 +39,10 @@ impl Inspector {
             name.push(suffix);
             PathBuf::from(name).exists()
         };
+        // SQLite deletes the write-ahead log of an empty file, even through a read-only connection.
+        if has("-wal") && file.metadata().is_ok_and(|it| it.len() == 0) {
+            return Err(StoreError::unusable(format!("{} is empty", file.display())));
+        }
         // Even a read-only connection would create the write-ahead log of a closed database, and rebuild the index of a
         // crashed one's.
         let mut options =
@@ -65,7 +69,7 @@ impl Inspector {
                 };
                 Ok::<(), StoreError>(())
             };
-            if file.exists() {
+            if file.metadata().is_ok_and(|it| it.len() > 0) {
                 rebuildable(&file, read).await?;
             }
         }
@@ -79,11 +83,38 @@ impl Inspector {
         Ok(found.contains(&true))
     }
 
+    /// The newest submission of the last 10,000 entries that has stored files and is not being erased.
+    pub async fn newest_submission(&mut self) -> Result<Option<uuid::Uuid>, StoreError> {
+        const NEWEST: &str = "SELECT id FROM entries CROSS JOIN submissions ON id = subject
+            WHERE opened_index = leaf_index AND ordered_index IS NULL
+                AND EXISTS (SELECT 1 FROM files WHERE files.subject = id)
+                AND leaf_index > (SELECT max(leaf_index) FROM entries) - 10000
+            ORDER BY leaf_index DESC LIMIT 1";
+        let ids: Vec<Vec<u8>> = rows!(self, sqlx::query_scalar(NEWEST))?;
+        Ok(ids.first().and_then(|id| uuid::Uuid::from_slice(id).ok()))
+    }
+
+    /// Whether the keyring has this subject's key, or a record of its destruction.
+    pub async fn knows_key(&mut self, subject: uuid::Uuid) -> Result<bool, StoreError> {
+        const KNOWN: &str = "SELECT EXISTS (SELECT 1 FROM submission_keys WHERE subject = $1)";
+        let found: Vec<bool> =
+            rows!(self, sqlx::query_scalar(KNOWN).bind(subject.as_bytes().to_vec()))?;
+        Ok(found.contains(&true))
+    }
+
     /// Whether the keyring has any key.
     pub async fn has_keys(&mut self) -> Result<bool, StoreError> {
         let found: Vec<bool> =
             rows!(self, sqlx::query_scalar("SELECT EXISTS (SELECT 1 FROM submission_keys)"))?;
         Ok(found.contains(&true))
+    }
+
+    /// Waits until the connection is gone. While it lasts, other connections of this process to the file cannot write.
+    pub async fn close(self) {
+        let _gone_anyway = match self {
+            Self::Sqlite(connection) => connection.close().await,
+            Self::Postgres(connection) => connection.close().await,
+        };
     }
 
     pub async fn log_size(&mut self) -> Result<TreeSize, StoreError> {

@@ -167,6 +167,14 @@ impl StoreError {
         Self::Engine(sqlx::Error::InvalidArgument(reason))
     }
 
+    /// Whether SQLite reports a file that is corrupt or is not a database.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_damaged_file(&self) -> bool {
+        let Self::Engine(sqlx::Error::Database(cause)) = self else { return false };
+        cause.code().is_some_and(|code| ["11", "26"].contains(&&*code))
+    }
+
     /// Whether the database is out of reach for now.
     #[must_use]
     pub fn is_unavailable(&self) -> bool {

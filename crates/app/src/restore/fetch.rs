@@ -180,6 +180,9 @@ async fn install(
     if backends.has_remote_vault() {
         let vault = Place::of(backends.objects(storage).map_err(Failure::service)?, "the vault");
         copy_objects(request, &verified.backup, Some(&vault)).await?;
+    } else {
+        // A start refuses a vault without it, and a damaged backup may have yielded no object.
+        fs::create_dir_all(storage.vault().join("objects")).map_err(Failure::service)?;
     }
     let kek = backends.kek(storage).map_err(Failure::service)?;
     rewrap(storage, &*verified.backup.kek, &*kek).await?;

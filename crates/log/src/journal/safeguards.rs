@@ -9,13 +9,13 @@ use std::{
 
 use attestry_proof::hash::{HASH_BYTES, Hash};
 
-use super::{GAP, JournalError, length::RecordedLength};
+use super::{GAP, JournalError, end::EndFile};
 
 const LENGTH_BYTES: usize = 4;
 
 pub(super) struct SafeguardFile {
     path: PathBuf,
-    recorded_length: RecordedLength,
+    end_file: EndFile,
     /// Where the next record goes, once the file has been read.
     end: Mutex<Option<End>>,
 }
@@ -24,14 +24,14 @@ pub(super) struct SafeguardFile {
 struct End {
     /// Bytes of whole records.
     whole: u64,
-    /// Whether the file has been longer.
+    /// Whether the file lacks records that it once had.
     is_truncated: bool,
 }
 
 impl SafeguardFile {
     pub(super) fn new(directory: &Path) -> Self {
         let path = directory.join("safeguards");
-        Self { recorded_length: RecordedLength::of(&path), path, end: Mutex::new(None) }
+        Self { end_file: EndFile::of(directory, "safeguards"), path, end: Mutex::new(None) }
     }
 
     pub(super) fn read(&self) -> Result<Vec<Vec<u8>>, JournalError> {
@@ -52,7 +52,7 @@ impl SafeguardFile {
         let bytes: Vec<u8> = records.flat_map(encode).collect();
         self.write(end.whole, &bytes).map_err(|source| self.io(source))?;
         let whole = end.whole + bytes.len() as u64;
-        self.recorded_length.record(whole);
+        self.end_file.record(whole, &bytes);
         *known = Some(End { whole, is_truncated: false });
         Ok(())
     }
@@ -73,7 +73,7 @@ impl SafeguardFile {
 
     /// The records, and where they end. A broken record with no whole one after it was never acknowledged.
     fn parse(&self) -> Result<(Vec<Vec<u8>>, End), JournalError> {
-        let recorded = self.recorded_length.read();
+        let recorded = self.end_file.read();
         let bytes = match fs::read(&self.path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
             read => read.map_err(|source| self.io(source))?,
@@ -85,7 +85,10 @@ impl SafeguardFile {
         }
         match (at..bytes.len()).any(|later| decode(&bytes[later..]).is_some()) {
             true => Err(JournalError::Damaged { path: self.path.clone(), at: at as u64 }),
-            false => Ok((records, End { whole: at as u64, is_truncated: (at as u64) < recorded })),
+            false => Ok((
+                records,
+                End { whole: at as u64, is_truncated: recorded.is_missing_from(&bytes) },
+            )),
         }
     }
 
@@ -123,6 +126,10 @@ mod tests {
         assert_eq!(open().read().unwrap(), [b"first", GAP]);
         open().append(&[b"a longer third".to_vec()]).unwrap();
         assert_eq!(open().read().unwrap(), [b"first", GAP, b"a longer third"]);
+
+        // The same holds for a longer journal that lacks what was appended to this one.
+        fs::write(&path, [encode(b"first"), encode(&[7; 200])].concat()).unwrap();
+        assert_eq!(open().read().unwrap().last().unwrap(), GAP);
     }
 
     #[test]
@@ -136,7 +143,7 @@ mod tests {
         let end_of_first = encode(&first).len();
         for cut in end_of_first..whole.len() {
             fs::write(&path, &whole[..cut]).unwrap();
-            RecordedLength::of(&path).record(end_of_first as u64);
+            open().end_file.record(end_of_first as u64, &encode(&first));
             open().append(std::slice::from_ref(&third)).unwrap();
             assert_eq!(open().read().unwrap(), [first.clone(), third.clone()], "cut at {cut}");
         }

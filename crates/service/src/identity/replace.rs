@@ -28,6 +28,7 @@ use crate::{
         genesis::timestamp,
         sealing::sealed_under,
     },
+    recovery::Safeguards,
 };
 
 /// How long a request waits for approval.
@@ -160,6 +161,7 @@ impl IdentityService {
         }
         if self.kernel.ledger.key(to).await?.is_none() {
             self.require_latest(lost).await?;
+            self.require_never_revoked(to)?;
         }
         let now = self.kernel.clock.now();
         let body = KeyEnrolled {
@@ -206,6 +208,18 @@ impl IdentityService {
         // After its heir is there, so that a program keeps its last administrator.
         self.revoke_lost(&record, approvers_valid).await?;
         Ok(((*self.kernel.key(to).await?).clone(), logged))
+    }
+
+    /// After a restore, only the journal knows that the key of an undone replacement was revoked.
+    fn require_never_revoked(&self, key: Thumbprint) -> Result<(), ServiceError> {
+        let log = &self.kernel.log;
+        if log.lineage().successions().is_empty()
+            || !Safeguards::read(log.journal())?.has_revoked(key)?
+        {
+            return Ok(());
+        }
+        let reason = format!("the key {key} was revoked before a restore; create a new key");
+        Err(ServiceError::Malformed { what: "the replacement", reason })
     }
 
     /// The replacement, if it was enrolled and the lost key has not ended yet.

@@ -446,6 +446,7 @@ impl LegalService {
         let records = journal.records()?;
         self.require_journal(&records).await?;
         Box::pin(upgrade::convert(&*self.kernel.ledger, &self.kernel.vault)).await?;
+        Box::pin(self.purge_outdated_index(&records)).await?;
         let targets = self.brought_back(&records).await?;
         let orders = records.len() as u64;
         let is_old = self.kernel.vault.orders_carried_out().await? < orders;

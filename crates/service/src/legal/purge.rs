@@ -1,5 +1,6 @@
 //! Dropping what this node keeps of content that another node erased.
 
+use attestry_log::journal::JournalRecord;
 use attestry_store::postgres::Nodes;
 use uuid::Uuid;
 
@@ -35,6 +36,25 @@ impl LegalService {
         self.intake.forget_texts(&erased.partly).await?;
         Box::pin(self.index_items(std::time::Duration::ZERO)).await?;
         Ok(nodes.note_purged(due).await?)
+    }
+
+    /// Removes erased content from a search index that is older than the erasure, such as a copy that was put back.
+    pub(super) async fn purge_outdated_index(
+        &self,
+        journal: &[JournalRecord],
+    ) -> Result<(), ServiceError> {
+        let Some(progress) = self.kernel.ledger.search().progress().await? else { return Ok(()) };
+        let mut erased = Erased::default();
+        for record in journal.iter().filter(|record| record.ordered >= progress.next) {
+            erased.add(record.submission, record.files.is_none());
+        }
+        if !erased.whole.is_empty() {
+            self.intake.forget_terms(&erased.whole).await?;
+        }
+        if !erased.partly.is_empty() {
+            self.intake.forget_texts(&erased.partly).await?;
+        }
+        Ok(())
     }
 
     fn ever_erased(&self) -> Result<Erased, ServiceError> {

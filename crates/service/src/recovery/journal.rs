@@ -3,10 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use attestry_log::journal::{GAP, Journal};
-use attestry_proof::{hash::Hash, size::LeafIndex};
+use attestry_proof::{
+    cose::{ContentType, SignedStatement, Subject},
+    hash::Hash,
+    key::Thumbprint,
+    size::LeafIndex,
+};
 use attestry_store::ledger::{Ledger, StoreError};
 use uuid::Uuid;
 
+use super::statements::decode;
 use crate::{ServiceError, kernel::safeguards::Safeguard};
 
 /// The journal's records, without those of entries that were refused.
@@ -66,10 +72,7 @@ impl Safeguards {
     }
 
     /// The keys that submitted a banned file, given by its fingerprint.
-    pub(crate) fn owners_of_banned(
-        &self,
-        fingerprint: Hash,
-    ) -> Vec<attestry_proof::key::Thumbprint> {
+    pub(crate) fn owners_of_banned(&self, fingerprint: Hash) -> Vec<Thumbprint> {
         let owner = |record: &Safeguard| match record {
             Safeguard::Banned { owner, files, .. }
                 if files.iter().any(|file| file.0 == fingerprint) =>
@@ -79,6 +82,20 @@ impl Safeguards {
             _ => None,
         };
         self.records.iter().filter_map(owner).collect()
+    }
+
+    /// Whether it records a revocation of this key, which a restore may have been unable to log again.
+    pub(crate) fn has_revoked(&self, key: Thumbprint) -> Result<bool, ServiceError> {
+        for record in &self.records {
+            let Safeguard::Statement { entry, .. } = record else { continue };
+            let statement = SignedStatement::parse_entry(&decode(entry)?)?;
+            let header = statement.header();
+            if header.content_type == ContentType::KeyRevoked && header.subject == Subject::Key(key)
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Whether it has been written without a gap since the ledger ends, or longer.

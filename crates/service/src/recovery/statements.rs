@@ -6,6 +6,7 @@ use attestry_proof::payload::access::Access;
 use attestry_proof::{
     cose::{SignedStatement, Subject},
     hash::Hash,
+    key::Thumbprint,
     payload::{
         Payload,
         fields::KeyId,
@@ -70,9 +71,12 @@ impl Service {
             let stored = (decode(payload)?, under.map(|id| id.0));
             self.restate_one((&statement, stored), lost, recovered, doubtful).await?;
         }
-        for last in last_quarantines(records).into_values() {
+        for (case, last) in last_quarantines(records) {
             if self.kernel.ledger.find_statement(last.issued_at, last.leaf).await?.is_none() {
-                doubtful.submissions.extend(last.submissions);
+                let is_change = last.submissions.contains(&case);
+                let doubted =
+                    if is_change { &mut doubtful.changed } else { &mut doubtful.submissions };
+                doubted.extend(last.submissions);
             }
         }
         Ok(())
@@ -128,14 +132,25 @@ impl Service {
             }
             (Payload::KeyEnrolled(said), _) => {
                 if let Some(lost) = said.body().replaces {
+                    doubtful
+                        .stand_ins
+                        .insert(said.body().key.thumbprint.0, doubtful.restored_key(lost.0));
                     return self.undo_replacement(lost, recovered, doubtful).await;
                 }
                 (self.enrollment(said.body()).await?, &mut recovered.enrollments)
             }
             (Payload::KeyRotated(said), _) => {
+                if let Some(&lost) = doubtful.stand_ins.get(&said.body().previous.0) {
+                    doubtful.stand_ins.insert(said.body().key.thumbprint.0, lost);
+                }
                 (self.rotation(said.body()).await?, &mut recovered.revocations)
             }
             (Payload::KeyRevoked(_), Subject::Key(key)) => {
+                if doubtful.stand_ins.contains_key(&key)
+                    && !recovered.revoked_replacements.contains(&KeyId(key))
+                {
+                    recovered.revoked_replacements.push(KeyId(key));
+                }
                 let valid = kernel.ledger.key(key).await?.filter(|key| key.revoked.is_none());
                 (valid.map(|_| (vec![], vec![Effect::RevokeKey(key)])), &mut recovered.revocations)
             }
@@ -158,7 +173,8 @@ impl Service {
                 (judged, &mut recovered.holds)
             }
             (Payload::Access(said), _) => {
-                (self.download(said.body(), released).await?, &mut events)
+                let by = doubtful.restored_key(said.body().by.0);
+                (self.download(said.body(), by, released).await?, &mut events)
             }
             (Payload::HoldRelease(said), _) => {
                 recovered.lost_holds.retain(|hold| *hold != said.body().hold);
@@ -212,9 +228,10 @@ impl Service {
     async fn download(
         &self,
         said: &Access,
+        by: Thumbprint,
         released: &BTreeMap<Uuid, Journaled<'_>>,
     ) -> Result<Option<Judgement>, ServiceError> {
-        let Some(holder) = if_allowed(self.identity.latest_key(said.by.0).await)? else {
+        let Some(holder) = if_allowed(self.identity.latest_key(by).await)? else {
             return Ok(None);
         };
         let (release, mut effects) = (said.subject.0, Vec::new());

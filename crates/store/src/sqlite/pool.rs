@@ -147,17 +147,12 @@ pub(crate) async fn rebuildable<T, E: Into<StoreError>>(
     file: &Path,
     using: impl Future<Output = Result<T, E>>,
 ) -> Result<T, StoreError> {
-    const CORRUPT_OR_NOT_A_DATABASE: [&str; 2] = ["11", "26"];
-    using.await.map_err(Into::into).map_err(|error| match &error {
-        StoreError::Engine(sqlx::Error::Database(cause))
-            if cause.code().is_some_and(|code| CORRUPT_OR_NOT_A_DATABASE.contains(&&*code)) =>
-        {
-            StoreError::unusable(format!(
-                "{} is damaged. Delete it while the service is stopped; the next start creates it anew",
-                file.display()
-            ))
-        }
-        _ => error,
+    using.await.map_err(Into::into).map_err(|error| match error.is_damaged_file() {
+        true => StoreError::unusable(format!(
+            "{} is damaged. Delete it while the service is stopped; the next start creates it anew",
+            file.display()
+        )),
+        false => error,
     })
 }
 

@@ -22,6 +22,9 @@ use super::{Check, Facts, ROWS_PER_PAGE, derived::Said};
 struct Taken {
     /// By whom, and where that is said.
     downloads: BTreeSet<(Hash, i64)>,
+    /// The positions of downloads by a key that was not enrolled then. A restore logs those of an undone replacement,
+    /// and records them for the lost key, which the log does not name.
+    restated: BTreeSet<i64>,
     /// What is gone at whom, and where that is said last.
     purges: BTreeMap<(Hash, Uuid), i64>,
 }
@@ -35,7 +38,11 @@ impl Taken {
                     (access.act, access.object),
                     (AccessAct::Download, AccessObject::Release(_))
                 ) {
-                    self.downloads.insert((facts.first_key(access.by.0).0, said.index));
+                    let enrolled = facts.keys.get(&access.by.0).map(|key| key.enrolled);
+                    match enrolled.is_some_and(|at| at < said.index.unsigned_abs()) {
+                        true => self.downloads.insert((facts.first_key(access.by.0).0, said.index)),
+                        false => self.restated.insert(said.index),
+                    };
                 }
             }
             Payload::PurgeConfirmed(purge) => {
@@ -62,8 +69,12 @@ impl Check<'_> {
         let holder =
             |key: &[u8]| Hash::from_slice(key).map(|key| facts.first_key(Thumbprint(key)).0);
         let rows = self.subject.ledger.downloads(id).await?;
+        let (restated, rows): (Vec<_>, Vec<_>) =
+            rows.iter().partition(|(_, index)| told.restated.contains(index));
         let rows = rows.iter().map(|(key, index)| Some((holder(key)?, *index)));
-        if rows.collect::<Option<BTreeSet<_>>>() != Some(told.downloads) {
+        if rows.collect::<Option<BTreeSet<_>>>() != Some(told.downloads)
+            || restated.len() != told.restated.len()
+        {
             let problem = "they do not match the downloads in the log";
             self.findings.report(Place::row("release_downloads", id), problem);
         }

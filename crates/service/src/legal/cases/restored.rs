@@ -38,12 +38,15 @@ pub(super) fn is_repeated(order: &ErasureOrdered) -> bool {
     order.case.0 == derived_id(order.approval.0, "erasures")
 }
 
+const CHANGED_NOTICE: &str = "The listed work was amended after the backup, or a reviewer took back its acceptance, and \
+    that change is lost. The restored files, answers and consent may be ones that the contractor has since corrected or \
+    refused. Ask the contractor and the reviewer to repeat the change. Only then reject this case and close it.";
 const WITHDRAWN_NOTICE: &str = "The contractor withdrew consent for the listed work after the backup, but signed with a key \
     that the restored log lacks, so the withdrawal could not be logged again. Do not release this work. Ask the contractor \
-    to withdraw it again, or uphold this case and take it through erasure.";
+    to withdraw it again, or uphold this case with the reason `decision-repeated` and take it through erasure.";
 const KEYLESS_NOTICE: &str = "The contractor of the listed work cannot withdraw it, because the replacement of their lost \
     key was undone. Approve the replacement again, and then reject this case and close it. If the contractor's identity \
-    was erased, their key cannot be replaced: keep their work suspended, or uphold this case for it.";
+    was erased, their key cannot be replaced: take a step that lists only their work, which keeps it suspended.";
 
 impl LegalService {
     /// The position of the latest restore that lost entries.
@@ -330,6 +333,7 @@ impl LegalService {
         // Each cause has cases of its own, so that settling one releases nothing that another still restricts.
         let causes = [
             ("suspension", doubtful, unknown.as_str()),
+            ("changed", &only(&doubtful.changed), CHANGED_NOTICE),
             ("withdrawn", &only(&doubtful.withdrawn), WITHDRAWN_NOTICE),
             ("keyless", &only(&doubtful.keyless), KEYLESS_NOTICE),
         ];
