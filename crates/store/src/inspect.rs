@@ -58,7 +58,7 @@ impl Inspector {
         Ok(Self::Sqlite(SqliteConnection::connect_with(&options).await?))
     }
 
-    /// Checks that the files beside this ledger that the service can create anew are databases, if they exist.
+    /// Checks that the files beside this ledger that the service can rebuild are databases, if they exist.
     pub async fn check_rebuildable(ledger: &Path) -> Result<(), StoreError> {
         for file in [TOKENS_FILE, SEARCH_FILE].map(|name| ledger.with_file_name(name)) {
             let read = async {

@@ -132,9 +132,7 @@ pub(crate) async fn settle(writer: &Pool) -> Result<(), StoreError> {
     let Some(writer) = writer.sqlite() else { return Ok(()) };
     for _ in 0..SETTLE_TRIES {
         checkpoint::copy_if_long(writer).await?;
-        let (busy, _, _): (i64, i64, i64) =
-            sqlx::query_as("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(writer).await?;
-        if busy == 0 {
+        if try_empty_log(&mut *writer.acquire().await?).await? {
             return Ok(());
         }
         tokio::time::sleep(SETTLE_PAUSE).await;
@@ -142,14 +140,21 @@ pub(crate) async fn settle(writer: &Pool) -> Result<(), StoreError> {
     Err(StoreError::NotSettled)
 }
 
-/// Adds the remedy to a report of damage in a file that the service can create anew.
+/// Copies the write-ahead log into the database and truncates it. Returns `false` if readers prevented that.
+pub(super) async fn try_empty_log(writer: &mut SqliteConnection) -> Result<bool, sqlx::Error> {
+    let (busy, _, _): (i64, i64, i64) =
+        sqlx::query_as("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(writer).await?;
+    Ok(busy == 0)
+}
+
+/// Adds the remedy to a report of damage in a file that the service can rebuild.
 pub(crate) async fn rebuildable<T, E: Into<StoreError>>(
     file: &Path,
     using: impl Future<Output = Result<T, E>>,
 ) -> Result<T, StoreError> {
     using.await.map_err(Into::into).map_err(|error| match error.is_damaged_file() {
         true => StoreError::unusable(format!(
-            "{} is damaged. Delete it while the service is stopped; the next start creates it anew",
+            "{} is damaged. Delete it while the service is stopped; the next start rebuilds it",
             file.display()
         )),
         false => error,

@@ -1,6 +1,7 @@
 //! By which words submissions are found, in a SQLite file of its own that no backup needs.
 
 mod attempts;
+mod free_space;
 mod phrases;
 mod sketches;
 mod texts;
@@ -14,6 +15,7 @@ use attestry_proof::hash::Hash;
 use futures_util::{FutureExt as _, future::BoxFuture};
 use uuid::Uuid;
 
+use self::free_space::FreeSpace;
 use crate::{
     db::{self, Connection, Pool, Row},
     ledger::StoreError,
@@ -65,6 +67,7 @@ impl Number {
 pub(crate) struct SearchTerms {
     writer: Pool,
     readers: Pool,
+    free_space: FreeSpace,
 }
 
 impl SearchTerms {
@@ -73,13 +76,16 @@ impl SearchTerms {
         let path = ledger.with_file_name(FILE_NAME);
         let writer = pool::rebuildable(&path, pool::open_derived(&path)).await?;
         migrations::search().run(&writer).await?;
+        let writer = Pool::Sqlite(writer);
+        let free_space = FreeSpace::open(&path, &writer).await?;
         let readers = pool::open(&path, PoolRole::Readers { connections: 2 }).await?;
-        Ok(Self { writer: Pool::Sqlite(writer), readers: Pool::Sqlite(readers) })
+        Ok(Self { writer, readers: Pool::Sqlite(readers), free_space })
     }
 
     pub(crate) async fn close(&self) {
         self.readers.close().await;
         self.writer.close().await;
+        self.free_space.close().await;
     }
 
     /// The terms, rarest first: each further one then only has to hold for what the ones before it left.
@@ -366,7 +372,10 @@ impl Search for SearchTerms {
                 }
             }
             transaction.commit().await?;
-            pool::settle(&self.writer).await
+            if numbers.is_empty() {
+                return pool::settle(&self.writer).await;
+            }
+            self.free_space.overwrite(&self.writer).await
         }
         .boxed()
     }
@@ -388,7 +397,7 @@ impl Search for SearchTerms {
                 db::query(sql).execute(&mut *transaction).await?;
             }
             transaction.commit().await?;
-            pool::settle(&self.writer).await
+            self.free_space.overwrite(&self.writer).await
         }
         .boxed()
     }

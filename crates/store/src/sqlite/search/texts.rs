@@ -11,7 +11,6 @@ use crate::{
     ledger::StoreError,
     legal::search::{Attempts, DueText, FileSketch, Term, TextTerms, Texts, UnreadTexts},
     sql::append::upsert_rows,
-    sqlite::pool,
 };
 
 /// The first 47 bits of a term, which SQLite stores in six bytes.
@@ -248,7 +247,7 @@ impl Texts for SearchTerms {
             let numbers = Vec::from_iter(numbers.into_values());
             wipe(&mut transaction, &numbers, DUE).await?;
             transaction.commit().await?;
-            pool::settle(&self.writer).await
+            self.free_space.overwrite(&self.writer).await
         }
         .boxed()
     }
