@@ -60,6 +60,9 @@ pub(super) async fn admit(
         Ok(_room) => place.hold_during(next.run(request).await),
         Err(refusal) => refusal.into_response(),
     };
+    if response.status() == StatusCode::TOO_MANY_REQUESTS {
+        front.backlog.pause_if_behind().await;
+    }
     let response = outage::explain(&front.app, body_bytes, response).await;
     let response = problem::unify(is_concise, response).await;
     measurement.end(response.status());

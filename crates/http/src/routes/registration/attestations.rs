@@ -54,7 +54,7 @@ async fn register(
     let statements = split_statements(&body, STATEMENTS_MAX)
         .map_err(|error| Problem::malformed(error.to_string()))?;
     // Nothing that this route accepts is exempt from load shedding.
-    let _pending = backlog.enter(&[])?;
+    let _pending = backlog.enter(&[]).await?;
     let logged = app.service.register_attestations(&statements).await?;
     Ok((StatusCode::CREATED, Json(logged.iter().map(Registered::new).collect())))
 }

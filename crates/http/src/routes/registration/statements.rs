@@ -65,14 +65,14 @@ async fn register(
     match content_type.split(';').next().unwrap_or_default().trim() {
         // Generated clients send bytes only as the last of these.
         COSE | SCITT_STATEMENT | "application/octet-stream" => {
-            let _pending = backlog.enter(&[&body])?;
+            let _pending = backlog.enter(&[&body]).await?;
             let logged = app.service.detailed().register(&body).await?;
             Ok((StatusCode::CREATED, Json(Registered::new(&logged))).into_response())
         }
         COSE_SEQUENCE => {
             let statements = split_statements(&body, BULK_STATEMENTS_MAX)
                 .map_err(|error| Problem::malformed(error.to_string()))?;
-            let _pending = backlog.enter(&statements)?;
+            let _pending = backlog.enter(&statements).await?;
             let statements = statements.into_iter().map(|it| body.slice_ref(it)).collect();
             Ok(Json(register_all(&app, statements).await).into_response())
         }
