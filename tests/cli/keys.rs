@@ -67,7 +67,7 @@ fn a_key_is_revoked_by_its_owner_and_then_signs_nothing() {
     revoke(&mine, &me, "bored").exits(REFUSED).json();
     revoke("xyz", &me, "lost").exits(USAGE).json();
     // One thumbprint in 64 begins with a hyphen, and is no option.
-    let nobody = format!("-{}", &mine[1..]);
+    let nobody = format!("-{}", "A".repeat(mine.len() - 1));
     let unknown = revoke(&nobody, &me, "lost").json();
     assert!(!unknown["error"].as_str().unwrap().contains("unexpected argument"), "{unknown}");
     let revoked = revoke(&mine, &me, "lost").exits(DONE).json();
