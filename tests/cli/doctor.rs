@@ -18,7 +18,7 @@ use crate::{
 /// Each check's status and detail, by name.
 type Report = BTreeMap<String, String>;
 
-fn doctor_in(data: &Path, options: &[&str], variables: &[(&str, &str)]) -> Report {
+pub fn doctor_in(data: &Path, options: &[&str], variables: &[(&str, &str)]) -> Report {
     let mut command = program(
         &[&["--json", "doctor", "--no-browser-module", "--data", text(data)], options].concat(),
     );

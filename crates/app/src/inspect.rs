@@ -44,6 +44,9 @@ const FREE_BYTES_MIN: u64 = 1 << 30;
 /// How long another store's check waits for the database, which has a check of its own.
 const DATABASE_WAIT: Duration = Duration::from_secs(4);
 
+/// How long the check of a bucket reads the erasure journal, which has an object for each batch of erasures.
+const JOURNAL_WAIT: Duration = Duration::from_secs(4);
+
 type Checked<T = Finding> = Result<T, Box<dyn Error>>;
 
 /// Checks the policies and the listener's settings.
@@ -195,11 +198,8 @@ impl Stores {
             crate::sqlite_files::check(&self.storage).await?;
         }
         self.wrapped_root().await?;
-        if let Some(mut keyring) = self.inspector(&self.storage.keyring()).await?
-            && ledger.has_members().await?
-            && !keyring.has_keys().await?
-        {
-            return Err(crate::stores::lost_keyring().into());
+        if let Some(mut keyring) = self.inspector(&self.storage.keyring()).await? {
+            crate::stores::require_keyring(ledger.has_members().await?, keyring.has_keys().await?)?;
         }
         Inspector::check_rebuildable(&self.storage.ledger()).await?;
         let current = ledger.geneses().await?.pop().ok_or(OpenError::NoGenesis)?;
@@ -267,9 +267,22 @@ impl Stores {
         }
         // The database is read first, because a running service writes to the journal first.
         let orders = ledger.journaled_orders().await?;
-        let check = |it: &dyn Journal| journal::require_orders(it.path(), &it.records()?, &orders);
+        let check =
+            move |it: &dyn Journal| journal::require_orders(it.path(), &it.records()?, &orders);
         match &self.backends.guard {
-            Some(bucket) => check(bucket.guard(first.origin.as_str())?.journal())?,
+            Some(bucket) => {
+                let guard = bucket.guard(first.origin.as_str())?;
+                let (report, checked) = tokio::sync::oneshot::channel();
+                // The read blocks and cannot be cancelled, so its thread is abandoned if it takes too long.
+                std::thread::spawn(move || report.send(check(guard.journal())));
+                let Ok(checked) = tokio::time::timeout(JOURNAL_WAIT, checked).await else {
+                    return Ok(Verdict::Warning.because(
+                        format_args!("{place} has the right head, but its erasure journal was not read in time"),
+                        "If the journal is only long, do nothing: each start of the service checks it.",
+                    ));
+                };
+                checked??;
+            }
             None => {
                 let journal = FileJournal::open(&self.storage.guard, first.origin.as_str())?;
                 check(&journal)?;

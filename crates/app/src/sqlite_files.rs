@@ -7,7 +7,7 @@ use std::path::Path;
 
 use attestry_store::{inspect::Inspector, ledger::StoreError};
 
-use crate::{config::Storage, stores::lost_keyring};
+use crate::{config::Storage, stores::require_keyring};
 
 /// A ledger that cannot be read this way, such as one that needs a migration, is left to the start itself.
 pub(super) async fn check(storage: &Storage) -> Result<(), StoreError> {
@@ -15,25 +15,24 @@ pub(super) async fn check(storage: &Storage) -> Result<(), StoreError> {
         Ok((ledger.has_members().await?, ledger.newest_submission().await?))
     })
     .await?;
-    let Some((true, newest)) = work else { return Ok(()) };
-    if !storage.keyring().metadata().is_ok_and(|it| it.len() > 0) {
-        return Err(lost_keyring());
-    }
+    let Some((has_members, newest)) = work else { return Ok(()) };
+    require_keyring(has_members, storage.keyring().metadata().is_ok_and(|it| it.len() > 0))?;
     let Some(newest) = newest else { return Ok(()) };
     let known = read(&storage.keyring(), async |keyring| {
         Ok((keyring.has_keys().await?, keyring.knows_key(newest).await?))
     })
     .await?;
+    let Some((has_keys, has_newest)) = known else { return Ok(()) };
+    require_keyring(has_members, has_keys)?;
     let accepted = storage.data.join(format!("keyring-lacks-{newest}"));
-    match known {
-        Some((false, _)) => Err(lost_keyring()),
-        Some((true, false)) if !accepted.exists() => Err(StoreError::unusable(format!(
-            "keyring.db is an older copy: it has no key for the submission {newest}. Put the current one back, or \
-             restore a backup. If neither exists, create the file {} to start without the newer work",
-            accepted.display()
-        ))),
-        _ => Ok(()),
+    if has_newest || accepted.exists() {
+        return Ok(());
     }
+    Err(StoreError::unusable(format!(
+        "keyring.db is an older copy: it has no key for the submission {newest}. Put the current one back, or \
+         restore a backup. If neither exists, create the file {} to start without the newer work",
+        accepted.display()
+    )))
 }
 
 /// Fails only if SQLite finds the file damaged.

@@ -54,9 +54,6 @@ impl Stores {
     }
 
     /// A separate step, so that a start that the log refuses creates no keyring file.
-    ///
-    /// A log with members has had a key since its first start. Without one, the keyring is lost, and a start would
-    /// replace the root key that every copy of the keyring needs.
     pub(super) async fn open_keyring(
         &mut self,
         storage: &Storage,
@@ -70,9 +67,7 @@ impl Stores {
             }
             Self::Postgres { stores, .. } => stores.keyring(),
         };
-        if has_members && keyring.epoch_samples().await?.is_empty() {
-            return Err(lost_keyring().into());
-        }
+        require_keyring(has_members, !keyring.epoch_samples().await?.is_empty())?;
         Ok(keyring)
     }
 
@@ -89,8 +84,13 @@ impl Stores {
     }
 }
 
-pub(super) fn lost_keyring() -> StoreError {
+/// A log with members has had a key since its first start. Without one, the keyring is lost, and a start would replace
+/// the root key that every copy of the keyring needs.
+pub(super) fn require_keyring(has_members: bool, has_keys: bool) -> Result<(), StoreError> {
+    if has_keys || !has_members {
+        return Ok(());
+    }
     let reason = "the keyring (keyring.db on SQLite) is missing or empty, so nothing stored can be decrypted. \
         Put it back, or restore a backup";
-    StoreError::unusable(reason.to_owned())
+    Err(StoreError::unusable(reason.to_owned()))
 }

@@ -9,6 +9,8 @@ use attestry_proof::hash::Hash;
 use super::{Variables, run};
 use crate::cli::{
     cluster::Schema,
+    doctor::doctor_in,
+    restore::{erase, office},
     s3::{S3, SECRET_KEY},
     scene::Scene,
     support::{DONE, Run, SERVICE, Service, USAGE, names, text},
@@ -166,6 +168,36 @@ fn an_installation_moves_to_s3_and_transit_and_outlasts_their_outages() {
     assert_eq!(site.run(&fsck).exits(DONE).json()["notes"], serde_json::json!([]));
     site.s3.stop();
     site.run(&fsck).exits(SERVICE);
+}
+
+#[test]
+#[ignore = "needs MinIO and Vault"]
+fn doctor_notices_what_the_buckets_lack_and_writes_to_neither() {
+    let site = Site::start();
+    let (scene, [_, erased]) = office();
+    erase(&scene, &erased);
+    let data = scene.at("log");
+    let (_directory, _) = scene.killed();
+    site.run(&["migrate", "--data", &data]).exits(DONE);
+    let variables =
+        Vec::from_iter(site.variables.iter().map(|(name, value)| (*name, value.as_str())));
+    let doctor = || doctor_in(Path::new(&data), &site.options(), &variables);
+    let stored = || [site.s3.versions("files"), site.s3.versions("guard")];
+
+    let before = stored();
+    let report = doctor();
+    assert!(["guard", "vault"].iter().all(|it| report[*it].starts_with("ok")), "{report:?}");
+    assert_eq!(stored(), before);
+
+    for key in site.objects() {
+        site.s3.require("DELETE", &format!("/files/{key}"), &[]);
+    }
+    for key in before[1].iter().filter(|key| key.starts_with("log/erased/")) {
+        site.s3.require("DELETE", &format!("/guard/{key}"), &[]);
+    }
+    let report = doctor();
+    assert!(report["guard"].contains("lacks the erasure order"), "{report:?}");
+    assert!(report["vault"].contains("sampled files"), "{report:?}");
 }
 
 #[test]

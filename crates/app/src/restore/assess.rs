@@ -1,13 +1,10 @@
 //! Compares a restored ledger with the guard, and decides whether the log needs a successor.
 
-use std::collections::HashSet;
-
 use attestry_client::failure::Failure;
-use attestry_log::{guard::Guard, lineage};
+use attestry_log::{guard::Guard, journal::require_orders, lineage};
 use attestry_platform::keys::LogSigners;
 use attestry_proof::{
     format::{Feature, FormatVersion},
-    hash::Hash,
     log::note::{KeyKind, VerifierKey},
     payload::{
         fields::Digest,
@@ -182,14 +179,12 @@ async fn standing(
 async fn has_orders(ledger: &dyn Ledger, guard: Option<&dyn Guard>) -> Result<bool, Failure> {
     let Some(guard) = guard else { return Ok(false) };
     let records = guard.journal().records().map_err(|error| guard_failure(error.into()))?;
-    let known: HashSet<Hash> = records.iter().map(|record| record.leaf).collect();
-    let mut after = -1;
+    let (mut orders, mut after) = (Vec::new(), -1);
     loop {
         let page = ledger.legal().journalled_after(after, PAGE).await.map_err(Failure::service)?;
-        let Some((last, _)) = page.last() else { return Ok(true) };
+        let Some((last, _)) = page.last() else { break };
         after = i64::try_from(last.0).unwrap_or(i64::MAX);
-        if page.iter().any(|(_, leaf)| !known.contains(leaf)) {
-            return Ok(false);
-        }
+        orders.extend(page);
     }
+    Ok(require_orders(guard.journal().path(), &records, &orders).is_ok())
 }
