@@ -138,8 +138,9 @@ pub async fn missing_objects(
     objects: &[ObjectId],
 ) -> Result<Vec<ObjectId>, object_store::Error> {
     let looked_up = objects.iter().map(|&object| async move {
-        let part = store.list(Some(&object_path(object))).try_next().await?;
-        Ok::<_, object_store::Error>(part.is_none().then_some(object))
+        // A bucket's `list` would include the old versions of deleted parts.
+        let parts = store.list_with_delimiter(Some(&object_path(object))).await?.objects;
+        Ok::<_, object_store::Error>(parts.is_empty().then_some(object))
     });
     Ok(futures_util::future::try_join_all(looked_up).await?.into_iter().flatten().collect())
 }
