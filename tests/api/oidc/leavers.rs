@@ -375,6 +375,11 @@ async fn erasing_a_person_suspends_the_keys_that_a_sign_in_could_have_suspended(
             is_suspended,
             "{role:?}"
         );
+        if is_suspended {
+            let refusal = try_rotate(&server, &member).await;
+            assert!(String::from_utf8_lossy(&refusal.body).contains("identity was erased"));
+            refusal.refused(SUSPENDED);
+        }
     }
     fsck(server).await;
 }

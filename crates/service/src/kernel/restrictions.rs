@@ -259,8 +259,9 @@ impl Kernel {
     pub(crate) fn restricted(&self, restriction: Restriction, action: Action) -> ServiceError {
         let says = match restriction {
             Restriction::Suspended => {
-                "this key is suspended, because single sign-on did not grant its roles at its holder's last sign-in; \
-                 once your groups are restored, sign in to the service's pages with this key, and follow the link to single sign-on"
+                "this key is suspended, because single sign-on did not grant its roles at its holder's last sign-in, \
+                 or, permanently, because its holder's identity was erased; once your groups are restored, sign in to the \
+                 service's pages with this key, and follow the link to single sign-on"
             }
             Restriction::SignInOverdue => {
                 "this program requires staff to have signed in recently through single sign-on; open the service in a \
