@@ -1,4 +1,4 @@
-// Time to highlights and memory of two builds of the browser module, in turns. docs/reference/BENCHMARKS.md has the method.
+// Time to highlights and memory of two builds of the browser module, in turns. docs/reference/benchmarks.md has the method.
 //
 // node benches/module.mjs --earlier CHECKOUT [--rounds N] [--names TEXT] FILE...
 

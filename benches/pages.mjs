@@ -1,5 +1,5 @@
 // What the pages cost in a browser, in a demonstration that this starts and ends: their weight, the timeline of a
-// submission, the digests of a folder. The method stands in docs/reference/BENCHMARKS.md.
+// submission, the digests of a folder. The method stands in docs/reference/benchmarks.md.
 //
 // node benches/pages.mjs [pages] [timeline] [folder] [lists] [--json] [--program FILE]
 //                        [--rounds N] [--events N] [--mib N] [--files N] [--submissions N] [--filled DIR]

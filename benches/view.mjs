@@ -1,4 +1,4 @@
-// The document view and the browser module in Chromium, against a demo that this starts and stops. docs/reference/BENCHMARKS.md has the method.
+// The document view and the browser module in Chromium, against a demo that this starts and stops. docs/reference/benchmarks.md has the method.
 //
 // node benches/view.mjs [--program FILE] [--native FILE] [--rounds N] [--open FILE]... [--scroll FILE]... [--scan FILE]... [--sign FILE]...
 

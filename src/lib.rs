@@ -1,7 +1,7 @@
 //! Attestry: a compliance and provenance ledger for contributed work.
 //!
 //! This crate holds the command line ([`cli`]), and re-exports the other crates of
-//! the workspace. `docs/development/ARCHITECTURE.md` is the map.
+//! the workspace. `docs/development/architecture.md` is the map.
 
 #![forbid(unsafe_code)]
 

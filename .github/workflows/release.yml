@@ -85,4 +85,4 @@ jobs:
         run: |
           gh release create "$GITHUB_REF_NAME" ./*.tar.gz ./*.whl ./*.sha256 --repo "$GITHUB_REPOSITORY" --verify-tag \
             --title "Attestry ${GITHUB_REF_NAME#v}" \
-            --notes "Read the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/CHANGELOG.md) before upgrading."
+            --notes "Read the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/changelog.md) before upgrading."

@@ -63,7 +63,7 @@ groups:
         expr: attestry_witness_conflict == 1
         labels: { severity: critical }
         annotations:
-          summary: "The witness {{ $labels.witness }} contradicts the log. See docs/operations/WITNESSES.md."
+          summary: "The witness {{ $labels.witness }} contradicts the log. See docs/operations/witnesses.md."
 
       # The value is 0 until the first backup.
       - alert: AttestryBackupOverdue
@@ -71,7 +71,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "No backup has succeeded for over a day, so no expired keys were deleted either. See docs/operations/BACKUP.md."
+          summary: "No backup has succeeded for over a day, so no expired keys were deleted either. See docs/operations/backup-and-restore.md."
 
       - alert: AttestryErasuresStuck
         expr: max by (job) (attestry_erasure_waiting_seconds) > 900

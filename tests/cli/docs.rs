@@ -3,7 +3,7 @@
 use std::{fs, path::Path};
 
 const THREATS: &str =
-    include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/development/THREAT-TESTS.md"));
+    include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/development/threat-tests.md"));
 
 /// Tests that a text names as `path.rs::name`, and whether they are there.
 fn named(text: &str) -> Vec<(String, bool)> {

@@ -1,4 +1,4 @@
-"""Follows a proof of membership to its commitment as docs/reference/FORMATS.md says, with none of our code.
+"""Follows a proof of membership to its commitment as docs/reference/formats.md says, with none of our code.
 
 Usage: membership.py PROOF COUNT. Prints the commitment of the release.
 """

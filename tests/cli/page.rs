@@ -353,8 +353,8 @@ fn what_people_write_stays_text() {
 fn the_published_digest_is_that_of_the_page() {
     const ROW: &str = "| `verify.html` of this version | `";
     let digest = attestry_proof::hash::Hash::of(verifier::page().as_bytes());
-    attestry_testing::generated::require_current_with("docs/reference/VERIFY.md", |manual| {
-        let (before, rest) = manual.split_once(ROW).expect("VERIFY.md has a row for the digest");
+    attestry_testing::generated::require_current_with("docs/reference/verifier.md", |manual| {
+        let (before, rest) = manual.split_once(ROW).expect("verifier.md has a row for the digest");
         format!("{before}{ROW}{digest}{}", &rest[rest.find('`').unwrap()..])
     });
 }

@@ -4,7 +4,7 @@ use std::{path::Path, process::Stdio};
 
 use crate::cli::support::{DONE, Service, finish, text};
 
-const WALKTHROUGH: &str = include_str!("../../docs/guides/WALKTHROUGH.md");
+const WALKTHROUGH: &str = include_str!("../../docs/command-line/walkthrough.md");
 const ADDRESS: &str = "http://127.0.0.1:8080";
 
 /// Runs a shell line on a terminal of its own, and types the answer that follows it.

@@ -1,4 +1,4 @@
-"""Request tokens as docs/reference/API.md describes them, written from that page alone."""
+"""Request tokens as docs/reference/http-api.md describes them, written from that page alone."""
 
 import base64
 import hashlib

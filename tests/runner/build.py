@@ -46,7 +46,7 @@ class Build:
             )
         except Failure:
             raise Failure(
-                "The program and the tests do not share their build. See docs/development/TESTING.md."
+                "The program and the tests do not share their build. See docs/development/testing.md."
             ) from None
 
     def require_no_warnings(self, context: Context) -> None:

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::daemon::{Daemon, curl};
 
-const MANUAL: &str = include_str!("../../docs/operations/TRANSIT.md");
+const MANUAL: &str = include_str!("../../docs/operations/key-service.md");
 const KEY: &str = "transit/keys/attestry";
 
 pub struct Transit {

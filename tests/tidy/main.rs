@@ -312,17 +312,11 @@ fn the_text_rules_can_fail() {
     assert_eq!(dead("`src/<room>/*.rs`, `https://example.org/docs/`, [x](https://example.org)"), 0);
 }
 
-/// Guides to the command line and the libraries, which have no page to show.
-const TERMINAL_GUIDES: [&str; 6] =
-    ["ANONYMIZE.md", "CLUSTER.md", "EVALUATION.md", "PORTAL.md", "SCORING.md", "WALKTHROUGH.md"];
-
 /// Guides without a picture of their pages, and pictures that no guide shows or no journey takes.
 fn stray_pictures(sources: &[Source], pictures: &[String]) -> Vec<Violation> {
     let within =
         |folder: &'static str| sources.iter().filter(move |source| source.path.starts_with(folder));
-    let bare = within("docs/guides/")
-        .filter(|guide| !TERMINAL_GUIDES.iter().any(|name| guide.path.ends_with(name)))
-        .filter(|guide| !guide.text.contains("](pictures/"));
+    let bare = within("docs/guides/").filter(|guide| !guide.text.contains("](pictures/"));
     let mut found: Vec<Violation> =
         bare.map(|guide| violation(guide, 1, "a guide shows its pages", "no picture")).collect();
     for name in pictures {

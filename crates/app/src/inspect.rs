@@ -82,11 +82,11 @@ impl Stores {
             ),
             Dependency::Database => (
                 self.database().await,
-                "Check --data, --database and --origin; for a lost database, see docs/operations/BACKUP.md.",
+                "Check --data, --database and --origin; for a lost database, see docs/operations/backup-and-restore.md.",
             ),
             Dependency::Guard => (
                 self.guard().await,
-                "Check --guard, and its disk or the AWS_* variables. After a restore, check that --data names the restored directory; see docs/operations/BACKUP.md.",
+                "Check --guard, and its disk or the AWS_* variables. After a restore, check that --data names the restored directory; see docs/operations/backup-and-restore.md.",
             ),
             Dependency::Vault => {
                 (self.vault().await, "Check --vault, and its disk or the AWS_* variables.")
@@ -331,7 +331,7 @@ impl Stores {
         }
         Ok(Verdict::Failed.because(
             format_args!("{place} lacks {} of {} sampled files", missing.len(), sample.len()),
-            "Check that the right disk is mounted. `attestry fsck` lists every missing file; to get them back, see docs/operations/BACKUP.md.",
+            "Check that the right disk is mounted. `attestry fsck` lists every missing file; to get them back, see docs/operations/backup-and-restore.md.",
         ))
     }
 

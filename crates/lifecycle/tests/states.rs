@@ -258,7 +258,7 @@ fn the_manual_has_the_table_of_instructions() {
         let [free, held] = cells.map(|it| Vec::from_iter(it).join(" or "));
         writeln!(table, "| {name} | {free} | {held} |").unwrap();
     }
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/concepts/STATUS.md");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/concepts/statuses.md");
     let manual = std::fs::read_to_string(path).unwrap();
     let start = manual.find("| The downloaded version is").unwrap();
     let end = start + manual[start..].find("\n\n").unwrap() + 1;

@@ -68,7 +68,7 @@ const DISTILBERT: Model = Model {
     ],
 };
 
-/// Twice as fast as BERT, and nearly as accurate (docs/reference/BENCHMARKS.md).
+/// Twice as fast as BERT, and nearly as accurate (docs/reference/benchmarks.md).
 pub const DEFAULT: &Model = &DISTILBERT;
 pub const ALL: [&Model; 2] = [&DISTILBERT, &BERT];
 

@@ -1,4 +1,4 @@
-"""The client and the examples of docs/reference/PYTHON.md, against a real service."""
+"""The client and the examples of docs/reference/python-library.md, against a real service."""
 
 import json
 import os
@@ -49,9 +49,9 @@ def command(*arguments: str) -> None:
 
 
 def example(name: str, *arguments: str) -> str:
-    """Runs an example of the Rust library, which docs/reference/RUST.md must show as it is."""
+    """Runs an example of the Rust library, which docs/reference/rust-library.md must show as it is."""
     source = (REPOSITORY / "crates/sdk/examples" / f"{name}.rs").read_text()
-    assert source in (REPOSITORY / "docs/reference/RUST.md").read_text() and len(source.splitlines()) <= 20
+    assert source in (REPOSITORY / "docs/reference/rust-library.md").read_text() and len(source.splitlines()) <= 20
     program = [PROGRAM.parent / "examples" / name, os.environ["ATTESTRY_SERVER"], *arguments]
     return subprocess.run(program, check=True, timeout=60, stdout=subprocess.PIPE, text=True).stdout
 
@@ -64,10 +64,10 @@ def wait_until(condition: Callable[[], bool]) -> None:
 
 
 def test_the_examples_run_from_invitation_to_purge(admin: attestry.Client, capfd: pytest.CaptureFixture[str]) -> None:
-    text = (REPOSITORY / "docs/reference/PYTHON.md").read_text()
+    text = (REPOSITORY / "docs/reference/python-library.md").read_text()
     examples = re.findall(r"^```python\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
     assert all(len(example.splitlines()) < 20 for example in examples)
-    invite, scan, submit, download, purge = (compile(it, "docs/reference/PYTHON.md", "exec") for it in examples)
+    invite, scan, submit, download, purge = (compile(it, "docs/reference/python-library.md", "exec") for it in examples)
     exec(invite, {})
     exec(scan, {})
     names: dict = {}

@@ -162,7 +162,7 @@ def test_ranks_share_a_download_and_every_reader_learns_of_a_recall(lab):
 @pytest.mark.deep
 @START_METHODS
 def test_the_manual_s_example_runs_in_a_data_loader(lab, method):
-    text = (REPOSITORY / "docs/guides/CLUSTER.md").read_text()
+    text = (REPOSITORY / "docs/command-line/using-a-release-on-a-cluster.md").read_text()
     training, loading = re.findall(r"^```python\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
     start = f"import multiprocessing\nif __name__ == '__main__':\n    multiprocessing.set_start_method({method!r})\n"
     Path("train.py").write_text(start + training)

@@ -97,7 +97,7 @@ pub fn mail(server: Option<Result<String, String>>) -> Finding {
         }
         None => Verdict::Warning.because(
             "not configured, so invitations, takedown alerts and recalls are not e-mailed",
-            "Set --mail FILE; see docs/operations/NOTIFICATIONS.md.",
+            "Set --mail FILE; see docs/operations/email-and-webhooks.md.",
         ),
     }
 }
@@ -105,7 +105,7 @@ pub fn mail(server: Option<Result<String, String>>) -> Finding {
 /// Both times are in Unix seconds.
 #[must_use]
 pub fn backups(last: Option<i64>, now: i64) -> Finding {
-    const SCHEDULE: &str = "Run `attestry backup` every day; see docs/operations/BACKUP.md.";
+    const SCHEDULE: &str = "Run `attestry backup` every day; see docs/operations/backup-and-restore.md.";
     match last.map(|at| (now - at).max(0) / 3600) {
         None => Verdict::Warning.because("no backup is on record", SCHEDULE),
         Some(hours) if hours < BACKUP_DAYS_MAX * 24 => {
@@ -146,7 +146,7 @@ pub async fn confinement(workers: &Workers) -> Finding {
     };
     Verdict::Warning.because(
         lacking,
-        "Use Linux 5.13 or newer with Landlock enabled; see docs/operations/WORKERS.md.",
+        "Use Linux 5.13 or newer with Landlock enabled; see docs/operations/document-workers.md.",
     )
 }
 

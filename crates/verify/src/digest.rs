@@ -1,6 +1,6 @@
 //! SHA-256 of whole files, piece by piece.
 //!
-//! Reading a release is mostly this. On processors without SHA instructions `aws-lc-rs` is faster (docs/reference/BENCHMARKS.md) than
+//! Reading a release is mostly this. On processors without SHA instructions `aws-lc-rs` is faster (docs/reference/benchmarks.md) than
 //! `sha2`, which hashes everything short.
 
 use attestry_proof::hash::{HASH_BYTES, Hash};

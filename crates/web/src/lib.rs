@@ -1,5 +1,5 @@
 //! Pages for people: made on the server, usable without scripts, in the reader's language
-//! (docs/development/WEB.md).
+//! (docs/development/web-pages.md).
 //!
 //! They ask the same rules and call the same use cases as the API beside them. What is only for
 //! programs, and every change that takes a signature, is there.

@@ -1,6 +1,6 @@
 //! Whoever keeps every row, WAL record and object that was ever written, and has today's keys, learns nothing erased.
 //!
-//! The search decrypts by the formats in docs/reference/FORMATS.md, without the vault.
+//! The search decrypts by the formats in docs/reference/formats.md, without the vault.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

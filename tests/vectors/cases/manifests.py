@@ -6,7 +6,7 @@ import hashlib
 from model import manifest
 from model.tree import sha256
 
-SOURCE = "docs/FORMATS.md, on the node order of a complete binary Merkle tree"
+SOURCE = "docs/reference/formats.md, on the node order of a complete binary Merkle tree"
 
 
 def record(number, path=None):
@@ -92,7 +92,7 @@ def paths():
         ("accents, decomposed", "re\u0301sume\u0301.docx", False),
         ("longer than 4,096 bytes", "a/" * 2048 + "b", False),
     ]:
-        yield {"description": description, "source": "docs/FORMATS.md", "path": path,
+        yield {"description": description, "source": "docs/reference/formats.md", "path": path,
                "accepted": accepted}
 
 
@@ -105,7 +105,7 @@ def sets():
         ("a sibling that merely starts alike", ["a", "a.b"], True),
         ("no file", [], False),
     ]:
-        yield {"description": description, "source": "docs/FORMATS.md", "paths": names,
+        yield {"description": description, "source": "docs/reference/formats.md", "paths": names,
                "accepted": accepted}
 
 

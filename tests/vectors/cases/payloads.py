@@ -5,7 +5,7 @@ import hashlib
 import json
 import uuid
 
-SOURCE = "docs/FORMATS.md, Payloads"
+SOURCE = "docs/reference/formats.md, Payloads"
 RELEASE = "7a2e9c14-58d0-8b31-a6f7-0c94be1d5f23"
 CASE = "5f0d7e9a-33c1-8a44-9b12-77a0c4f0e1d2"
 PROGRAM = "0c1d7e9a-33c1-8a44-9b12-77a0c4f0e1d2"

@@ -7,7 +7,7 @@ from model.tree import root_from_inclusion, sha256
 from .trees import counted
 
 SOURCE = "RFC 9942 section 5"
-SIZE_LABEL = "docs/FORMATS.md: a position counts only under an authenticated size"
+SIZE_LABEL = "docs/reference/formats.md: a position counts only under an authenticated size"
 KEY = ed25519.Key("receipt")
 ORIGIN = "ledger.example/attestry"
 

@@ -9,7 +9,7 @@ from cases.manifests import index_sets
 from model import cose, manifest
 from model.tree import leaf_hash, sha256
 
-SOURCE = "docs/FORMATS.md, Release"
+SOURCE = "docs/reference/formats.md, Release"
 
 
 def member(number):

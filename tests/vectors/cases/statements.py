@@ -6,7 +6,7 @@ from model import cose, ed25519
 from model.cbor import Raw, Tag, encode, encoded_pairs, head, pairs_map
 from model.tree import leaf_hash
 
-SOURCE = "RFC 9052 section 4, RFC 9995, docs/FORMATS.md"
+SOURCE = "RFC 9052 section 4, RFC 9995, docs/reference/formats.md"
 DETERMINISM = "RFC 8949 section 4.2.1"
 STRICT = "RFC 8032 section 5.1.7, strict"
 MAX_ENTRY_BYTES = 16 * 1024

@@ -7,7 +7,7 @@ from model.tree import Tree, leaf_hash
 
 from . import statements
 
-SOURCE = "RFC 9943, docs/FORMATS.md"
+SOURCE = "RFC 9943, docs/reference/formats.md"
 ORIGIN = statements.AUDIENCE
 KEY = ed25519.Key("receipt")
 LOG = Signer(ORIGIN)

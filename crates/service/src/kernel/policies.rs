@@ -272,7 +272,7 @@ pub fn gaps(engine: &PolicyEngine, clauses: &ClauseCatalogue) -> Vec<String> {
     ];
     gaps.into_iter()
         .flatten()
-        .map(|gap| format!("{gap} (docs/operations/OPERATIONS.md, Upgrading)"))
+        .map(|gap| format!("{gap} (docs/operations/running-the-service.md, Upgrading)"))
         .collect()
 }
 

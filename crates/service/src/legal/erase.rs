@@ -50,7 +50,7 @@ const FORGOTTEN_AT_ONCE: usize = 128;
 /// Statements in flight at once.
 const STATEMENTS_AT_ONCE: usize = 512;
 /// Days after which no backup of the keyring or of the key-encryption keys may exist any more; see
-/// docs/operations/BACKUP.md.
+/// docs/operations/backup-and-restore.md.
 pub const KEY_BACKUPS_KEPT_DAYS: i64 = 35;
 
 /// An order that could not be carried out.

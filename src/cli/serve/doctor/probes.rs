@@ -191,7 +191,7 @@ async fn second_reader(arguments: &Arguments) -> Checked {
     let Some((reader, provider)) = arguments.second_reader.reader()? else {
         return Ok(Verdict::Off.because(
             "not configured, so only people judge whether facts identify a client",
-            "To offer a language model, set --second-reader; see docs/operations/SECOND-READER.md.",
+            "To offer a language model, set --second-reader; see docs/operations/second-reader.md.",
         ));
     };
     let mut budget = usize::MAX;
@@ -217,7 +217,7 @@ async fn single_sign_on(arguments: &Arguments) -> Checked {
     let Some(file) = &arguments.oidc else {
         return Ok(Verdict::Off.because(
             "not configured, so an administrator must revoke the keys of staff who leave",
-            "To use an identity provider, set --oidc FILE; see docs/operations/SSO.md.",
+            "To use an identity provider, set --oidc FILE; see docs/operations/single-sign-on.md.",
         ));
     };
     let scheme = if arguments.tls_cert.is_some() { "https" } else { "http" };

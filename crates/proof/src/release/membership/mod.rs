@@ -1,5 +1,5 @@
 //! Proof that some files are in a release, without any other file or member: each record leads to the commitment of
-//! its list, and each member to that of the release (docs/reference/FORMATS.md, "Membership").
+//! its list, and each member to that of the release (docs/reference/formats.md, "Membership").
 
 mod encoding;
 #[cfg(test)]
