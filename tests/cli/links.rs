@@ -95,9 +95,10 @@ fn a_release_is_fetched_by_its_link_and_goes_on_where_it_broke_off() {
     scene.run("eve", &["release", "link", "pilot", "1.0"]).exits(REFUSED);
 }
 
-/// The commands of docs/concepts/releases.md, from the line that begins the loop to the one that verifies.
+/// The commands of docs/command-line/downloading-a-release.md, from the line that begins the loop
+/// to the one that verifies.
 fn documented() -> String {
-    let docs = include_str!("../../docs/concepts/releases.md");
+    let docs = include_str!("../../docs/command-line/downloading-a-release.md");
     let from = docs.find("    mkdir release && cd release").unwrap();
     let until = from + docs[from..].find("    attestry-verify . ").unwrap();
     docs[from..until].lines().map(|line| format!("{}\n", line.trim_start())).collect()
