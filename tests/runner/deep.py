@@ -211,6 +211,6 @@ GROUPS = {
     "dependencies": Group("cargo-deny, cargo-machete, and Clippy on the benchmarks", _dependencies),
     "install": Group("installs from a package and from git", _install),
     "released-tools": Group("builds released commits, and runs them against this service", _released_tools),
-    "semver": Group("compares the libraries' interfaces with the last release's", _semver),
+    "semver": Group("compares the libraries' interfaces with those of the releases", _semver),
     "soak": Group("twenty minutes of load, then an overload", _soak),
 }

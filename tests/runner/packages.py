@@ -16,7 +16,7 @@ DISTRIBUTIONS = TOOLS / "wheels"
 # The only release that had no PostgreSQL.
 FIRST_RELEASE = "3f05c2b"
 # The format version of each release.
-FORMAT_VERSIONS = {FIRST_RELEASE: 1, "0cb4d98": 2, "3922034": 3}
+FORMAT_VERSIONS = {FIRST_RELEASE: 1, "0cb4d98": 2, "3922034": 3, "b1bc309": 3}
 
 
 def install_python_files(context: Context) -> None:

@@ -1,4 +1,4 @@
-"""Compares the libraries' public interfaces with the last release's, using cargo-semver-checks."""
+"""Compares the libraries' public interfaces with those of releases, using cargo-semver-checks."""
 
 import re
 import shutil
@@ -10,7 +10,8 @@ from .paths import ROOT
 from .steps import Context, Failure
 
 TOOL_VERSION = "0.51.0"
-BASELINE = "3922034"
+# Programs in tests/compat check the interfaces of the first two releases.
+BASELINES = ("3922034", "b1bc309")
 REVIEWED = ROOT / "tests/compat/semver-reviewed.txt"
 # One target directory for all crates. The tool would build the dependencies again for each.
 TARGET = released.BUILDS / "rustdoc"
@@ -31,9 +32,15 @@ def describe(context: Context, source: Path, into: Path) -> Path:
     return Path(shutil.move(TARGET / "doc", into))
 
 
-def baseline(context: Context) -> Path:
-    kept = released.kept(BASELINE) / "rustdoc"
-    return kept if kept.exists() else describe(context, released.check_out(context, BASELINE), kept)
+def baseline(context: Context, commit: str) -> Path:
+    kept = released.kept(commit) / "rustdoc"
+    return kept if kept.exists() else describe(context, released.check_out(context, commit), kept)
+
+
+def reviewed_findings(commit: str) -> set[str]:
+    """The lines under `[commit]`. A finding that is harmless for one release may break another."""
+    section = REVIEWED.read_text().partition(f"\n[{commit}]\n")[2].partition("\n[")[0]
+    return {line for line in section.splitlines() if line and not line.startswith("#")}
 
 
 def findings(context: Context, tool: str, released_json: Path, current_json: Path) -> list[str]:
@@ -51,10 +58,13 @@ def findings(context: Context, tool: str, released_json: Path, current_json: Pat
 
 def check(context: Context) -> None:
     tool = tools.cargo_tool(context, "cargo-semver-checks", TOOL_VERSION)
-    earlier, current = baseline(context), describe(context, ROOT, TARGET / "current")
-    found = {line for json in earlier.glob("*.json") for line in findings(context, tool, json, current / json.name)}
-    reviewed = {line for line in REVIEWED.read_text().splitlines() if line and not line.startswith("#")}
-    problems = [f"breaks {BASELINE}: {line}" for line in sorted(found - reviewed)]
-    problems += [f"no longer reported, so remove it from {REVIEWED.name}: {line}" for line in sorted(reviewed - found)]
+    baselines = {commit: baseline(context, commit) for commit in BASELINES}
+    current, problems = describe(context, ROOT, TARGET / "current"), []
+    for commit, earlier in baselines.items():
+        libraries = earlier.glob("*.json")
+        found = {line for json in libraries for line in findings(context, tool, json, current / json.name)}
+        reviewed = reviewed_findings(commit)
+        problems += [f"breaks {commit}: {line}" for line in sorted(found - reviewed)]
+        problems += [f"no longer reported, so remove it from {REVIEWED.name}: {it}" for it in sorted(reviewed - found)]
     if problems:
         raise Failure("\n".join(problems))
