@@ -34,8 +34,8 @@ fn dispatch(arguments: Vec<OsString>) -> Result<ExitCode, Failure> {
     let parsed = parsed.map_err(|error| Failure::usage(error.render().to_string().trim()))?;
     let output = &Output::new(true);
     match parsed.command {
-        Command::Key(command) => key::run(command, output),
-        Command::Enroll(arguments) => enroll::run(arguments, output),
+        Command::Key(command) => key::run(command, parsed.login.as_ref(), output),
+        Command::Enroll(arguments) => enroll::run(arguments, parsed.login.as_ref(), output),
         Command::Invite(arguments) => invite::run(&arguments, output),
         Command::Scrub(arguments) => scrub::run(arguments, output),
         Command::Submit(arguments) => submit::run(arguments, output),

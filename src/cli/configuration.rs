@@ -2,8 +2,7 @@
 //!
 //! Names, types and limits all come from the definition of `attestry serve`: a setting becomes the flag that it stands
 //! for, and clap parses it with the rest of the command line. A command takes part by having `--config`, and receives the
-//! settings for which it has a flag. The other commands get `--server` and `--key` in the same way, from variables or
-//! the saved login.
+//! settings for which it has a flag. The other commands get the options of their login in the same way.
 
 use std::{
     any::TypeId,
@@ -17,15 +16,14 @@ use std::{
 use attestry_app::backends::BucketRole;
 use attestry_connectors::names;
 use attestry_platform::settings;
-use attestry_sdk::login::Login;
 use clap::{
-    Arg, ArgMatches, Args as _, Command, Parser,
+    Arg, Args as _, Command, Parser,
     builder::StyledStr,
     error::{ContextKind, ContextValue, ErrorKind},
     parser::ValueSource,
 };
 
-use super::{output::Output, serve};
+use super::{login::defaults, output::Output, serve};
 
 const PREFIX: &str = "ATTESTRY_";
 /// ID and long name of the option that names the file.
@@ -36,15 +34,12 @@ const CONFIGURED: &str = "configured";
 const SECRET_VARIABLES: [&str; 2] =
     [super::storage::PASSWORD_VARIABLE, super::storage::TOKEN_VARIABLE];
 
-/// Long names of the options that a login sets.
-const LOGIN_OPTIONS: [&str; 2] = ["server", "key"];
-
 /// The checked value of one option.
-struct Setting {
+pub(super) struct Setting {
     /// The variable, or the key and its file.
-    origin: String,
+    pub origin: String,
     /// Its form on the command line; `None` for a switch that is off.
-    flag: Option<OsString>,
+    pub flag: Option<OsString>,
 }
 
 /// Settings by the long name of their option.
@@ -72,55 +67,11 @@ pub(super) fn parse_from<P: Parser>(mut arguments: Vec<OsString>) -> Result<P, c
         if is_combination && !origins.is_empty() {
             let tip = StyledStr::from(format!("options are also set by {}", origins.join(", ")));
             error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip]));
-        } else if is_combination && lacks_login(&error) {
-            let tip = "to omit --server and --key, run `attestry login` or set ATTESTRY_SERVER and \
-                       ATTESTRY_KEY";
+        } else if is_combination && let Some(tip) = defaults::tip(&error) {
             error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
         }
         error
     })
-}
-
-fn lacks_login(error: &clap::Error) -> bool {
-    let Some(ContextValue::Strings(missing)) = error.get(ContextKind::InvalidArg) else {
-        return false;
-    };
-    missing.iter().any(|option| option.starts_with("--server "))
-}
-
-/// `--server` and `--key` for a command that needs them and was not given them. A variable overrides the saved login.
-fn from_login(command: &Command, given: &ArgMatches) -> Result<Vec<Setting>, String> {
-    let find = |long: &str| command.get_arguments().find(|option| option.get_long() == Some(long));
-    let is_given = |long: &str| {
-        find(long).is_some_and(|option| given.value_source(option.get_id().as_str()).is_some())
-    };
-    // Where they are optional, a command works offline or takes a link, unless one of these options is given.
-    let enrolls = command.get_name() == "enroll";
-    let needs_service = match enrolls {
-        true => is_given("code"),
-        false => ["server", "key", "trust"].into_iter().any(is_given),
-    };
-    // These commands take a key that is not enrolled yet, which the saved one is.
-    let takes_new_key = enrolls || command.get_name() == "replace";
-    let mut settings = Vec::new();
-    for long in LOGIN_OPTIONS {
-        let Some(option) = find(long) else { continue };
-        if is_given(long) || !(option.is_required_set() || needs_service) {
-            continue;
-        }
-        let (origin, value) = match env::var_os(variable(long)) {
-            Some(value) => (variable(long), value),
-            None if long == "key" && takes_new_key => continue,
-            None => {
-                let Some(Login { server, key }) = Login::read()? else { continue };
-                let value = if long == "key" { key.into_os_string() } else { server.into() };
-                (format!("the saved login (--{long})"), value)
-            }
-        };
-        let flag = to_flag(long, option, &value).map_err(|reason| format!("{origin}: {reason}"))?;
-        settings.push(Setting { origin, flag });
-    }
-    Ok(settings)
 }
 
 /// Names of the variables that set options.
@@ -141,7 +92,7 @@ fn applicable(program: Command, arguments: &[OsString]) -> Result<Vec<Setting>, 
         (command, given) = (subcommand, inner);
     }
     if !command.get_arguments().any(|option| option.get_long() == Some(CONFIG)) {
-        return from_login(command, given);
+        return defaults::settings(command, given);
     }
     let file = match (given.get_one::<PathBuf>(CONFIG), env::var_os(variable(CONFIG))) {
         (Some(file), _) => Some(file.clone()),
@@ -180,7 +131,7 @@ fn options() -> BTreeMap<String, Arg> {
         .collect()
 }
 
-fn variable(long: &str) -> String {
+pub(super) fn variable(long: &str) -> String {
     format!("{PREFIX}{}", long.to_ascii_uppercase().replace('-', "_"))
 }
 
@@ -201,7 +152,7 @@ fn warn_of_unknown_variables() {
     for (name, _) in env::vars_os() {
         let name = name.to_string_lossy().into_owned();
         let is_known = known.contains(&name)
-            || LOGIN_OPTIONS.map(variable).contains(&name)
+            || defaults::VARIABLES.contains(&name.as_str())
             || SECRET_VARIABLES.contains(&name.as_str())
             || BucketRole::has_variable(&name)
             || name == super::scrub::second_reader::KEY_VARIABLE
@@ -266,7 +217,7 @@ fn to_text(file: &Path, option: &Arg, value: &toml::Value) -> Result<OsString, S
 }
 
 /// Checks a value with the option's own parser. The reason does not quote it, because a URL can hold a password.
-fn to_flag(long: &str, option: &Arg, value: &OsStr) -> Result<Option<OsString>, String> {
+pub(super) fn to_flag(long: &str, option: &Arg, value: &OsStr) -> Result<Option<OsString>, String> {
     check_text(value)?;
     if !option.get_action().takes_values() {
         return match value.to_string_lossy().to_ascii_lowercase().as_str() {

@@ -4,7 +4,10 @@ use clap::Command;
 
 /// Headings and their commands, in the order of a typical workflow.
 const GROUPS: [(&str, &[&str]); 9] = [
-    ("Getting started", &["demo", "trust", "key", "enroll", "login", "logout", "completions"]),
+    (
+        "Getting started",
+        &["demo", "enroll", "login", "logins", "logout", "trust", "key", "completions"],
+    ),
     ("Contractors", &["scrub", "model", "submit", "status", "withdraw"]),
     ("Reviewers", &["review", "clear", "reread"]),
     ("Legal officers", &["case", "search", "organization", "hold", "export", "waive", "ban"]),

@@ -12,7 +12,7 @@ use attestry_platform::{
     keys::{LocalSigner, Signer as _, file},
 };
 use attestry_proof::key::Thumbprint;
-use attestry_sdk::login::create_key;
+use attestry_sdk::{login::create_key, named_login::LoginName};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 
 use super::{
@@ -39,14 +39,14 @@ pub enum Command {
     },
     /// Show the key ID and public key.
     Show {
-        /// Key file.
+        /// Key file. Default: ATTESTRY_KEY, or that of your login.
         key: PathBuf,
         #[command(flatten)]
         unlocking: Unlocking,
     },
     /// Write a copy of a key with a new passphrase.
     Protect {
-        /// Key file.
+        /// Key file. Default: ATTESTRY_KEY, or that of your login.
         key: PathBuf,
         /// File to write; it must not exist.
         #[arg(long, value_name = "FILE")]
@@ -65,6 +65,8 @@ pub enum Command {
     /// Replace your lost key after two officers have approved.
     Replace(key_changes::ReplaceArguments),
     /// Revoke your own key, or any key as an administrator. Its earlier signatures stay valid.
+    ///
+    /// Do not revoke the key of a contractor who merely leaves: they need it to withdraw their work.
     Revoke {
         /// ID (thumbprint) of the key to revoke.
         // One in 64 begins with a hyphen.
@@ -82,7 +84,11 @@ pub enum Command {
     },
 }
 
-pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
+pub fn run(
+    command: Command,
+    login: Option<&LoginName>,
+    output: &Output,
+) -> Result<ExitCode, Failure> {
     match command {
         Command::New { out, protect, new_passphrase_file } => {
             let is_protected = protect || new_passphrase_file.is_some();
@@ -96,9 +102,9 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Revoke { thumbprint, caller, reason, effective_at } => {
             revoke(&thumbprint, &caller, (&reason, effective_at), output)
         }
-        Command::Rotate(arguments) => key_changes::rotate(&arguments, output),
+        Command::Rotate(arguments) => key_changes::rotate(&arguments, login, output),
         Command::Approve(arguments) => key_changes::approve(&arguments, output),
-        Command::Replace(arguments) => key_changes::replace(&arguments, output),
+        Command::Replace(arguments) => key_changes::replace(&arguments, login, output),
     }
 }
 
@@ -169,6 +175,7 @@ fn revoke(
             "  their submissions, if any, are suspended until a legal officer decides the case",
         );
     }
+    output.line("  if this was a contractor's key, they can withdraw their work only with a replacement key, not with one from a new invitation");
     output.line("  if this was a reviewer's key, the work it accepted is listed under Review, Second review");
     output.line("  if you use single sign-on, its holder can enroll a new key until you remove them from their groups");
     output.json(&registered);

@@ -19,10 +19,11 @@ use attestry_proof::{
         text::{Line, Name},
     },
 };
-use attestry_sdk::signing::preview::catalogue;
+use attestry_sdk::{named_login::LoginName, signing::preview::catalogue};
 
 use super::{
-    block_on, login,
+    block_on,
+    login::saving,
     office::Signing,
     output::{Failure, Output},
     passphrase::{Unlocking, read_next},
@@ -46,7 +47,11 @@ pub struct RotateArguments {
     new_passphrase_file: Option<PathBuf>,
 }
 
-pub fn rotate(arguments: &RotateArguments, output: &Output) -> Result<ExitCode, Failure> {
+pub fn rotate(
+    arguments: &RotateArguments,
+    login: Option<&LoginName>,
+    output: &Output,
+) -> Result<ExitCode, Failure> {
     let new = read_next(&arguments.to, arguments.new_passphrase_file.as_deref())?;
     let answer = block_on(async {
         let client = arguments.caller.connect().await?;
@@ -59,7 +64,7 @@ pub fn rotate(arguments: &RotateArguments, output: &Output) -> Result<ExitCode, 
         answer.key.thumbprint, answer.registered.index
     ));
     output.line(format_args!("  sign with {} from now on", arguments.to.display()));
-    login::follow_rotation(arguments.caller.key_file(), &arguments.to, output);
+    saving::follow_rotation(arguments.caller.key_file(), &arguments.to, login, output);
     output.json(&answer);
     Ok(ExitCode::SUCCESS)
 }
@@ -175,8 +180,13 @@ pub struct ReplaceArguments {
     unlocking: Unlocking,
 }
 
-pub fn replace(arguments: &ReplaceArguments, output: &Output) -> Result<ExitCode, Failure> {
+pub fn replace(
+    arguments: &ReplaceArguments,
+    login: Option<&LoginName>,
+    output: &Output,
+) -> Result<ExitCode, Failure> {
     let lost = thumbprint(&arguments.lost)?;
+    login.map(|name| name.require_available(&arguments.key)).transpose()?;
     let signer = arguments.unlocking.read(&arguments.key)?;
     let server = &arguments.server;
     let (pin, pinned, answer) = block_on(async {
@@ -193,7 +203,7 @@ pub fn replace(arguments: &ReplaceArguments, output: &Output) -> Result<ExitCode
         answer.key.thumbprint, answer.registered.index
     ));
     output.line(format_args!("  log pinned in {}", path_beside(&arguments.key).display()));
-    login::save_first(server, &arguments.key, output);
+    saving::save_enrolled(server, &arguments.key, login, output)?;
     output.json(&answer);
     Ok(ExitCode::SUCCESS)
 }

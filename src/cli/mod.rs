@@ -80,6 +80,7 @@ pub use attestry_client as client;
 
 use std::process::ExitCode;
 
+use attestry_sdk::named_login::LoginName;
 use attestry_terminal::block_on;
 use clap::{CommandFactory as _, Parser, Subcommand};
 
@@ -102,6 +103,10 @@ struct Arguments {
     /// Print one JSON object instead of text.
     #[arg(long, global = true)]
     json: bool,
+    /// Name of the login to use, or to save with enroll and login. Default: ATTESTRY_LOGIN.
+    #[arg(id = login::OPTION, short = 'a', long = "as", value_name = "LOGIN", global = true)]
+    #[arg(value_parser = login::name_parser())]
+    login: Option<LoginName>,
     #[command(subcommand)]
     command: Command,
 }
@@ -117,7 +122,7 @@ enum Command {
     Key(key::Command),
     /// Confirm a log's key and write a trust policy.
     Trust(trust::Arguments),
-    /// Enroll a key with an invitation.
+    /// Accept an invitation, and save a login for it.
     Enroll(enroll::Arguments),
     /// Invite a member, or everyone in a spreadsheet.
     Invite(invite::Arguments),
@@ -132,9 +137,11 @@ enum Command {
     /// Import, list and erase drafts for contractors to sign.
     #[command(subcommand)]
     Draft(portal::Command),
-    /// Save the defaults for --server and --key.
+    /// Save a login for a key that is already enrolled.
     Login(login::Arguments),
-    /// Remove the saved login.
+    /// List your saved logins.
+    Logins,
+    /// Remove a saved login. Its key file stays.
     Logout,
     /// Scan files offline for sensitive information and redact it.
     Scrub(scrub::Arguments),
@@ -209,7 +216,7 @@ enum Command {
     ///
     /// Suspended submissions are preserved.
     Purge(purge::Arguments),
-    /// Run an end-to-end demo; with --keep, explore it in a browser.
+    /// Run an end-to-end demo; with --keep, explore it yourself.
     Demo(attestry_demo::Arguments),
     /// Manage programs, and list their members and submissions.
     #[command(subcommand)]
@@ -252,11 +259,11 @@ enum Command {
 
 /// Runs the command of this process's arguments.
 pub fn run() -> ExitCode {
-    let Arguments { json, command } = match configuration::parse::<Arguments>() {
+    let Arguments { json, login, command } = match configuration::parse::<Arguments>() {
         Ok(arguments) => arguments,
         Err(error) => return unusable(&error),
     };
-    let output = Output::new(json);
+    let (output, login) = (Output::new(json), login.as_ref());
     // A full disk under a server's log must not keep it from starting, and a worker's parent checks its answers.
     let is_server = matches!(
         command,
@@ -268,19 +275,20 @@ pub fn run() -> ExitCode {
     let result = match command {
         Command::Serve(arguments) => serve::run(*arguments, &output),
         Command::Doctor(arguments) => Ok(serve::doctor::run(*arguments, &output)),
-        Command::Key(command) => key::run(command, &output),
+        Command::Key(command) => key::run(command, login, &output),
         Command::Trust(arguments) => trust::run(arguments, &output),
-        Command::Enroll(arguments) => enroll::run(arguments, &output),
+        Command::Enroll(arguments) => enroll::run(arguments, login, &output),
         Command::Invite(arguments) => invite::run(&arguments, &output),
         Command::ServiceAccount(command) => portal::accounts::run(&command, &output),
         Command::Draft(command) => portal::run(&command, &output),
-        Command::Login(arguments) => login::run(&arguments, &output),
+        Command::Login(arguments) => login::run(&arguments, login, &output),
+        Command::Logins => Ok(login::list(&output)),
         Command::Approval(command) => approval::run(&command, &output),
         Command::Monitor(arguments) => monitor::run(&arguments, &output),
         Command::Witness(arguments) => witness::run(&arguments, &output),
         Command::RecoverAdmin(arguments) => recover_admin::run(&arguments, &output),
         Command::Format(arguments) => format::run(&arguments, &output),
-        Command::Logout => login::logout(&output),
+        Command::Logout => login::logout(login, &output),
         Command::Scrub(arguments) => scrub::run(arguments, &output),
         Command::Model(command) => model::run(&command, &output),
         Command::Submit(arguments) => submit::run(arguments, &output),

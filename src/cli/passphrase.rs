@@ -36,6 +36,16 @@ impl Unlocking {
     pub fn read(&self, key: &Path) -> Result<LocalSigner, Failure> {
         open(key, self.passphrase_file.as_deref(), OPTION)
     }
+
+    pub(super) const fn has_file(&self) -> bool {
+        self.passphrase_file.is_some()
+    }
+
+    /// The passphrase for a key that is about to be created: that of the file, or one that is typed if `prompt` is set.
+    pub(super) fn for_new_key(&self, prompt: bool) -> Result<Option<Passphrase>, Failure> {
+        let file = self.passphrase_file.as_deref();
+        (prompt || file.is_some()).then(|| choose_with(file, OPTION)).transpose()
+    }
 }
 
 /// Reads a key that is about to take over from another, as [`Unlocking::read`] does.
@@ -79,9 +89,13 @@ fn unlock(key: &Path, option: &str) -> Result<LocalSigner, Failure> {
 /// # Errors
 /// A [`Failure`] if it is too short, was typed in two ways, or nobody is there.
 pub fn choose(file: Option<&Path>) -> Result<Passphrase, Failure> {
+    choose_with(file, NEW_OPTION)
+}
+
+fn choose_with(file: Option<&Path>, option: &str) -> Result<Passphrase, Failure> {
     let chosen = match file {
         Some(path) => Passphrase::read(path).map_err(Failure::usage)?,
-        None => ask("Choose a passphrase (it cannot be recovered): ", NEW_OPTION)?,
+        None => ask("Choose a passphrase (it cannot be recovered): ", option)?,
     };
     if !chosen.is_long_enough() {
         return Err(Failure::usage(format!(
@@ -89,7 +103,7 @@ pub fn choose(file: Option<&Path>) -> Result<Passphrase, Failure> {
              words are easy to remember. Nothing was written"
         )));
     }
-    if file.is_none() && ask("Repeat the passphrase: ", NEW_OPTION)? != chosen {
+    if file.is_none() && ask("Repeat the passphrase: ", option)? != chosen {
         return Err(Failure::usage("the passphrases do not match; nothing was written"));
     }
     Ok(chosen)

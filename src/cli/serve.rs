@@ -346,13 +346,11 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     }
     if let Some((_, link)) = &invitation {
         output.line(
-            "\nNo one is enrolled yet. Open this link in a browser to set up the service, or run the commands below it. It works \
+            "\nNo one is enrolled yet. Open this link in a browser to set up the service, or run the command below it. It works \
              once and expires in a week:",
         );
         output.line(format_args!("  {link}"));
-        output.line(format_args!(
-            "  attestry key new --out admin.pem && attestry enroll '{link}' --key admin.pem"
-        ));
+        output.line(format_args!("  attestry enroll '{link}' --as admin"));
     }
     output.json(&serde_json::json!({
         "origin": log.origin(),

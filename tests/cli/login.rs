@@ -11,7 +11,7 @@ const LIST: [&str; 3] = ["--json", "program", "list"];
 /// Only the scene's administrator may run this.
 const INVITE: [&str; 3] = ["invite", "--role", "contractor"];
 
-fn with(variables: &[(&str, &str)], arguments: &[&str]) -> Run {
+pub fn with(variables: &[(&str, &str)], arguments: &[&str]) -> Run {
     let mut command = program(arguments);
     command.envs(variables.iter().copied());
     finish(command)

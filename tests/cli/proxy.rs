@@ -26,6 +26,8 @@ pub enum Answer {
     Fixed(Vec<u8>),
     /// The service's statement without what proves it.
     Unproven,
+    /// 502, after the service has carried out the request.
+    Lost,
 }
 
 type Answers = Arc<Mutex<HashMap<&'static str, Answer>>>;
@@ -157,6 +159,7 @@ async fn pass(
     let honest = received.bytes().await.unwrap();
     let bytes = match answer {
         Answer::Honest => honest.to_vec(),
+        Answer::Lost => return failing(502),
         Answer::Fixed(bytes) => bytes.clone(),
         Answer::Unproven => {
             let (statement, _) = SignedStatement::parse(&honest).unwrap();

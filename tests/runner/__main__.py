@@ -46,7 +46,8 @@ def isolate() -> None:
     tools.extend_path()
     os.environ.setdefault("CARGO_TERM_COLOR", "never")
     os.environ.update(ATTESTRY_MODEL_DIR=str(TOOLS / "no-model"), XDG_STATE_HOME=str(TOOLS / "state"))
-    for name in ("ATTESTRY_SERVER", "ATTESTRY_KEY", "TEST_BROWSER_MODULE", "TEST_ENGINE", "UPDATE_GENERATED"):
+    login = ("ATTESTRY_SERVER", "ATTESTRY_KEY", "ATTESTRY_LOGIN")
+    for name in (*login, "TEST_BROWSER_MODULE", "TEST_ENGINE", "UPDATE_GENERATED"):
         os.environ.pop(name, None)
 
 

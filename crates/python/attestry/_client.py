@@ -43,7 +43,8 @@ def scan(
 class Client:
     """A member of an Attestry log, who signs with a key file.
 
-    `server` and `key` default to ATTESTRY_SERVER and ATTESTRY_KEY, then to the login that `attestry login` saved.
+    `server` and `key` default to ATTESTRY_SERVER and ATTESTRY_KEY, then to the login that ATTESTRY_LOGIN names,
+    and then to the default one that `attestry login` saved.
     `trust` defaults to the trust policy that enrolling wrote next to the key. A client keeps no state, so threads may
     share one. Calls raise `Refused`, `ServiceError` or `UnusableInput`.
     """
@@ -204,7 +205,7 @@ class Client:
     def _member(self, typed_passphrase: str | None) -> _native.Member:
         server = os.environ.get("ATTESTRY_SERVER") if self._server is None else self._server
         key: _Path | None = self._key or os.environ.get("ATTESTRY_KEY")
-        if server is None or key is None:
+        if server is None or key is None or (self._key is None and "ATTESTRY_LOGIN" in os.environ):
             login = _native.saved_login()
             if login is None:
                 raise UnusableInput("pass server and key, set ATTESTRY_SERVER and ATTESTRY_KEY, or run: attestry login")

@@ -14,7 +14,7 @@ class Finding:
     """One thing that keeps something from being verified."""
 
     code: str
-    """Which kind; stable. For releases the ones that docs/concepts/releases.md lists."""
+    """Which kind; stable. For releases the ones that docs/command-line/verifying-a-release.md lists."""
     reason: str
     """A sentence for people."""
     verdict: Literal["failed", "not-proven", "logged-unwitnessed"] = "failed"

@@ -6,8 +6,8 @@ use attestry_sdk::{
     Client, Error, Event, Failure, Progress, answers,
     api::identity::keys::{InviteRequest, PersonRequest},
     download::download,
-    login::{self, Login, Passphrase},
-    members,
+    login::{self, Passphrase},
+    members, named_login,
     proof::payload::withdrawal::Purpose,
     purge::{Leftovers, Purge, parse_leftover, purge},
     selection::Selection,
@@ -104,10 +104,11 @@ fn submission_id(text: &str) -> Result<Uuid, Failure> {
     valid(text.parse().ok(), text, "a submission ID")
 }
 
-/// The server and key file of the saved login.
+/// The server and key file of the login that ATTESTRY_LOGIN names, or else of the default login.
 #[pyfunction]
 pub fn saved_login() -> PyResult<Option<(String, PathBuf)>> {
-    let login = Login::read().map_err(|reason| rejected(Failure::usage(reason).into()))?;
+    let login =
+        named_login::selected().map_err(|reason| rejected(Failure::usage(reason).into()))?;
     Ok(login.map(|login| (login.server, login.key)))
 }
 

@@ -63,6 +63,22 @@ def wait_until(condition: Callable[[], bool]) -> None:
         time.sleep(0.2)
 
 
+def test_a_variable_selects_a_named_login(admin: attestry.Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    command("login", "--key", "admin.pem")
+    command("enroll", admin.invite("Ana", "ana@example.org")["link"], "--as", "ana")
+    attestry.Client().invite("Bo", "bo@example.org")
+    monkeypatch.setenv("ATTESTRY_LOGIN", "ana")
+    with pytest.raises(attestry.Refused):
+        attestry.Client().invite("Cy", "cy@example.org")
+    monkeypatch.setenv("ATTESTRY_KEY", "admin.pem")
+    with pytest.raises(attestry.UnusableInput, match="unset one"):
+        attestry.Client().invite("Cy", "cy@example.org")
+    monkeypatch.delenv("ATTESTRY_KEY")
+    monkeypatch.setenv("ATTESTRY_LOGIN", "anna")
+    with pytest.raises(attestry.UnusableInput, match="no login named anna"):
+        attestry.Client().invite("Cy", "cy@example.org")
+
+
 def test_the_examples_run_from_invitation_to_purge(admin: attestry.Client, capfd: pytest.CaptureFixture[str]) -> None:
     text = (REPOSITORY / "docs/reference/python-library.md").read_text()
     examples = re.findall(r"^```python\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)

@@ -10,7 +10,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     };
     let (client, progress) = (login::connect(server, key).await?, Progress::default());
     let release = download(&client, program, version, folder.as_ref(), &progress).await?;
-    // Repeat these steps before each use: they fail once a member is suspended or recalled.
+    // Repeat these steps before each use: they fail once a submission is suspended or recalled.
     let state = "log.state".as_ref();
     sync(&client, state, None, &progress).await?;
     verify_release(&release.directory, client.pin()?.path(), Some(state), &progress)?;

@@ -14,6 +14,8 @@ pub mod download;
 mod error;
 pub mod login;
 pub mod members;
+#[doc(hidden)]
+pub mod named_login;
 mod progress;
 pub mod purge;
 pub mod replay;

@@ -1,7 +1,8 @@
 //! Connecting to a service with a key file.
 
 use std::{
-    env, fs, io,
+    env, fs,
+    io::{self, Read as _},
     path::{Path, PathBuf},
 };
 
@@ -19,6 +20,9 @@ use serde::{Deserialize, Serialize};
 use crate::Error;
 
 pub use attestry_platform::keys::passphrase::Passphrase;
+
+/// A login holds a URL and a path. A longer file is something else.
+const LOGIN_BYTES_MAX: u64 = 64 << 10;
 
 /// Connects with a key file that has no passphrase. The service must be the log that enrolling pinned next to the key.
 ///
@@ -89,16 +93,15 @@ pub fn login_file() -> Option<PathBuf> {
     Some(state.join("attestry/login.json"))
 }
 
+pub(crate) fn no_state_directory() -> String {
+    "there is no home directory to save the login in; set XDG_STATE_HOME".to_owned()
+}
+
 impl Login {
     /// The saved login, if there is one.
     pub fn read() -> Result<Option<Self>, String> {
         let Some(file) = login_file() else { return Ok(None) };
-        let read = match fs::read(&file) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
-            Err(error) => Err(error.to_string()),
-            Ok(bytes) => serde_json::from_slice(&bytes).map_err(|error| error.to_string()),
-        };
-        read.map(Some).map_err(|reason| {
+        Self::read_file(&file).map_err(|reason| {
             format!(
                 "the saved login {} cannot be read ({reason}); remove it with: attestry logout",
                 file.display()
@@ -108,12 +111,37 @@ impl Login {
 
     /// Replaces the saved login.
     pub fn save(server: &str, key: &Path) -> Result<Self, Failure> {
-        let file = login_file().ok_or_else(|| {
-            Failure::usage("there is no home directory to save the login in; set XDG_STATE_HOME")
-        })?;
-        let key = std::path::absolute(key).map_err(Failure::usage)?;
-        let login = Self { server: server.trim_end_matches('/').to_owned(), key };
-        write(&file, &serde_json::to_vec_pretty(&login).map_err(Failure::usage)?)?;
+        let file = login_file().ok_or_else(|| Failure::usage(no_state_directory()))?;
+        let login = Self::new(server, key)?;
+        login.write(&file)?;
         Ok(login)
+    }
+
+    /// Whether this is the login's key file, by whichever path.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_key(&self, key: &Path) -> bool {
+        fs::canonicalize(key).is_ok_and(|key| fs::canonicalize(&self.key).is_ok_and(|it| it == key))
+    }
+
+    pub(crate) fn new(server: &str, key: &Path) -> Result<Self, Failure> {
+        let key = std::path::absolute(key).map_err(Failure::usage)?;
+        Ok(Self { server: server.trim_end_matches('/').to_owned(), key })
+    }
+
+    pub(crate) fn read_file(file: &Path) -> Result<Option<Self>, String> {
+        let mut bytes = Vec::new();
+        match fs::File::open(file).and_then(|it| it.take(LOGIN_BYTES_MAX).read_to_end(&mut bytes)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(error.to_string()),
+            Ok(_) => {
+                let json = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes);
+                serde_json::from_slice(json).map(Some).map_err(|error| error.to_string())
+            }
+        }
+    }
+
+    pub(crate) fn write(&self, file: &Path) -> Result<(), Failure> {
+        write(file, &serde_json::to_vec_pretty(self).map_err(Failure::usage)?)
     }
 }

@@ -8,6 +8,8 @@ mod progress;
 mod reports;
 mod runtime;
 
+#[doc(hidden)]
+pub use self::output::shell_word;
 pub use self::{
     capture::{Outcome, capture, captured},
     output::{Output, plain},

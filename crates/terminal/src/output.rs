@@ -2,6 +2,7 @@
 //! next.
 
 use std::{
+    ffi::OsStr,
     fmt::Display,
     io::{self, IsTerminal as _, Write as _},
     process::ExitCode,
@@ -165,4 +166,15 @@ fn print(text: &str) {
 /// Removes control characters.
 pub fn plain(text: &str) -> String {
     text.chars().filter(|letter| !letter.is_control()).collect()
+}
+
+/// Text as one word of a command that the reader pastes into a POSIX shell.
+#[doc(hidden)]
+pub fn shell_word(text: impl AsRef<OsStr>) -> String {
+    let text = text.as_ref().to_string_lossy();
+    let is_plain = |it: char| it.is_alphanumeric() || "-_./:,+@".contains(it);
+    if !text.is_empty() && text.chars().all(is_plain) {
+        return text.into_owned();
+    }
+    format!("'{}'", text.replace('\'', r"'\''"))
 }

@@ -16,7 +16,7 @@ REFRESH = "Once a suspension has ended, run `attestry release export` again to c
 
 def default_trust() -> Path:
     """The trust policy that enrolling wrote next to the key."""
-    if key := os.environ.get("ATTESTRY_KEY"):
+    if (key := os.environ.get("ATTESTRY_KEY")) and "ATTESTRY_LOGIN" not in os.environ:
         return Path(f"{key}.log").expanduser()
     if login := _native.saved_login():
         return Path(f"{login[1]}.log")

@@ -220,8 +220,7 @@ fn page(base_url: &str, answer: &SignInAnswer) -> String {
             "<h1>Last step: enroll your key</h1><p>You are eligible for the role {} in the \
              program {}. Use this link to enroll your signing key. It works once, expires in an \
              hour and will not be shown again.</p><p><a href=\"{link}\">Create a key in this \
-             browser</a></p><p>Or use the command-line tool:</p><pre>attestry key new --out \
-             key.pem\nattestry enroll '{link}' --key key.pem</pre>",
+             browser</a></p><p>Or use the command-line tool:</p><pre>attestry enroll '{link}'</pre>",
             escaped(&invitation.roles.join(", ")),
             escaped(&invitation.program),
             link = escaped(&invitation.link),
