@@ -48,7 +48,7 @@ pub fn report(report: &Report, threshold: Severity, output: &Output) {
     output.line(format_args!("  rules {}", &report.rules_digest));
 }
 
-fn counted(count: u64, noun: &str) -> String {
+pub fn counted(count: u64, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
@@ -136,7 +136,7 @@ fn by_rule(findings: &[&Finding], output: &Output) {
     }
 }
 
-fn outermost(path: &[String]) -> &str {
+pub fn outermost(path: &[String]) -> &str {
     path.first().map_or("", String::as_str)
 }
 

@@ -2,17 +2,16 @@
 
 mod ask;
 mod released;
+mod scan_notes;
 pub(super) mod task;
 
 use std::{path::PathBuf, process::ExitCode};
 
-use attestry_drafting::scan_rules::THRESHOLD;
-use attestry_sdk::{
-    Error, Event, Progress, signing::preview::Preview, submit as library, submit::Preparation,
-};
-use attestry_terminal::{block_on, show_event};
+use attestry_sdk::{Error, signing::preview::Preview, submit as library, submit::Preparation};
+use attestry_terminal::{block_on, shell_word};
 use uuid::Uuid;
 
+use self::scan_notes::ScanNotes;
 use super::{
     output::{Failure, Output},
     pin::Caller,
@@ -90,52 +89,52 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     submission.deny_list = arguments.deny_list;
     submission.accept = arguments.accept;
     submission.unread_because = arguments.unread_because;
-    let (yes, progress) = (arguments.yes, show_submission(output));
-    let (submitted, policy) = block_on(async {
+    let (yes, notes) = (arguments.yes, ScanNotes::new(output));
+    let progress = notes.progress();
+    let sent = block_on(async {
         let client = arguments.caller.connect().await?;
         let mut preparation =
             Preparation::begin(&client, &submission, answers.as_ref(), &progress).await?;
         let signed = if answers.is_some() {
             let approve = |preview: &Preview<'_>| {
                 show_preview(preview, yes, output);
+                notes.release();
                 confirm(yes)
             };
             preparation.sign_answers(approve).await
         } else {
+            notes.release();
             ask::interview_and_sign(&client, &mut preparation, yes, output).await
         };
         let prepared = signed.map_err(|error| show_findings(error, output))?;
+        notes.release();
         let mut submitted = library::send(&client, &submission.out, &prepared, &progress).await?;
         submitted.left_out = preparation.left_out;
         Ok((submitted, client.pin()?.path().to_owned()))
-    })?;
+    });
+    notes.release();
+    let (submitted, policy) = sent?;
     let (count, out) = (submitted.statements.len(), submitted.out.display());
     output.good(format_args!("submission {} is in the log", submitted.submission));
     output.line(format_args!(
         "  {count} statements verified and saved with their receipts and proofs in {out}"
     ));
     output.line(format_args!(
-        "  verify them offline with: attestry verify {out} --trust {}",
-        policy.display()
+        "  verify them offline with: attestry verify {} --trust {}",
+        shell_word(&submitted.out),
+        shell_word(policy)
     ));
     output.json(&submitted);
     Ok(ExitCode::SUCCESS)
-}
-
-/// Shows a submission's progress, and the findings that do not block it.
-fn show_submission(output: &Output) -> Progress {
-    let output = *output;
-    Progress::new(move |event| match event {
-        Event::Scanned(report) => show::minor(report, THRESHOLD, &output),
-        event => show_event(event, &output),
-    })
 }
 
 /// Lists the findings that block a submission, if those are the error.
 fn show_findings(error: Error, output: &Output) -> Failure {
     if let Error::Findings(open) = &error {
         show::page(&open.blocking(), output);
-        show::minor(&open.report, THRESHOLD, output);
+        if let Some(summary) = scan_notes::summarize(&open.report) {
+            output.line(summary);
+        }
     }
     error.into()
 }

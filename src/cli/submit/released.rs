@@ -12,7 +12,7 @@ use attestry_sdk::{
 };
 use attestry_terminal::show_progress;
 
-use super::{Submitted, show_findings, show_submission};
+use super::{Submitted, scan_notes::ScanNotes, show_findings};
 use crate::cli::{
     output::{Failure, Output},
     register::show_preview,
@@ -75,7 +75,9 @@ pub async fn prepare(
     inputs.deny_list = search.deny_list.map(Path::to_owned);
     inputs.accept = search.accept.map(Path::to_owned);
     inputs.unread_because = search.unread.map(str::to_owned);
-    let progress = show_submission(output);
+    let notes = ScanNotes::new(output);
+    notes.release();
+    let progress = notes.progress();
     let mut preparation = Preparation::begin(client, &inputs, Some(answers), &progress).await?;
     preparation.amends = amends.cloned();
     let signed = preparation.sign_answers(|preview| confirm(&Reading(preview))).await;
