@@ -16,6 +16,7 @@ use attestry_sdk::{
     scan::files::sha256_of,
     sync::follow::{follow_log, read_state, save_state},
 };
+use attestry_terminal::shell_word;
 use attestry_verify::release::{MEMBERS, Pairs, Place, ReleaseFinding, prove};
 use serde::Serialize;
 use uuid::Uuid;
@@ -123,7 +124,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     }
     let answers: Vec<Answer<'_>> =
         files.iter().zip(&hashes).map(|(file, hash)| Answer::new(file, *hash, &matches)).collect();
-    answers.iter().for_each(|answer| answer.show(output));
+    answers.iter().for_each(|answer| answer.show(&trust, output));
     output
         .line(format_args!("Releases searched: {}. Status as of log size {size}.", releases.len()));
     output.json(&serde_json::json!({ "size": size, "releases": releases, "files": answers }));
@@ -229,7 +230,7 @@ impl<'a> Answer<'a> {
         Self { file, sha256: sha256.to_hex(), status, matches }
     }
 
-    fn show(&self, output: &Output) {
+    fn show(&self, trust: &Path, output: &Output) {
         let (file, status) = (self.file.display(), self.status.words());
         match self.status {
             Status::Cleared => output.good(format_args!("{file}: {status}")),
@@ -242,9 +243,9 @@ impl<'a> Answer<'a> {
             output.line(format_args!("    as {}", path.display()));
             findings.iter().for_each(|finding| output.line(format_args!("    {}", finding.reason)));
             if let Some(proof) = proof {
-                let proof = proof.display();
+                let [proof, trust, file] = [proof, trust, self.file].map(shell_word);
                 output.line(format_args!(
-                    "    proof: attestry verify {proof} --trust POLICY --released {file}"
+                    "    proof: attestry verify {proof} --trust {trust} --released {file}"
                 ));
             }
         }

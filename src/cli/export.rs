@@ -16,7 +16,7 @@ use attestry_proof::{
     size::TreeSize,
 };
 use attestry_sdk::statements::pack_path;
-use attestry_terminal::show_progress;
+use attestry_terminal::{shell_word, show_progress};
 use indicatif::{ProgressBar, ProgressStyle};
 use uuid::Uuid;
 
@@ -90,7 +90,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let out = &arguments.out;
     let pack = super::new_file::NewFile::at(out)?;
     let is_shown_all = Reader::parse(arguments.reader()).is_some_and(Reader::is_shown_all);
-    let (bytes, submissions, omits_originals, format) = block_on(async {
+    let (bytes, submissions, omits_originals, format, policy) = block_on(async {
         let client = arguments.caller.connect().await?.for_purpose(&arguments.purpose);
         if arguments.format_version.is_some() && client.reported_format_version().is_none() {
             return Err(Failure::refused("this service is too old to offer --format-version"));
@@ -131,7 +131,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             }
             _ => false,
         };
-        Ok((bytes, submissions, omits_originals, format))
+        Ok((bytes, submissions, omits_originals, format, client.pin()?.path().to_owned()))
     })?;
     let has_matter = zip::ZipArchive::new(pack.as_file())
         .is_ok_and(|it| it.index_for_name("matter/response.pdf").is_some());
@@ -177,7 +177,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             "  the tools of format version {format} verify only the pack of a single submission, so this one needs later tools"
         ));
     }
-    output.line("  verify it anywhere with: attestry verify FILE --trust FILE");
+    output.line(format_args!(
+        "  verify it anywhere with: attestry verify {} --trust {}",
+        shell_word(out),
+        shell_word(policy)
+    ));
     output.json(&serde_json::json!({ "pack": out, "bytes": bytes, "verified": true, "submissions": submissions, "reader": arguments.reader(), "omits_originals": omits_originals, "format_version": format, "unreadable": unreadable }));
     Ok(ExitCode::from(if unreadable.is_empty() { 0 } else { super::output::REFUSED }))
 }

@@ -4,6 +4,7 @@ use std::process::ExitCode;
 
 use attestry_api::intake::submissions::SubmissionShown;
 use attestry_platform::keys::Signer as _;
+use attestry_terminal::shell_word;
 use uuid::Uuid;
 
 use super::{
@@ -76,17 +77,22 @@ fn prove(
     output: &Output,
 ) -> Result<ExitCode, Failure> {
     let file = NewFile::at(path)?;
-    let proof = block_on(async {
+    let (proof, policy) = block_on(async {
         let client = arguments.caller.connect().await?;
         file.write(&client.status_proof(arguments.submission).await?)?;
-        super::monitor::proofs::verified(file.temporary_path(), &client)
+        let proof = super::monitor::proofs::verified(file.temporary_path(), &client)?;
+        Ok((proof, client.pin()?.path().to_owned()))
     })?;
     if proof.submission.0 != arguments.submission {
         return Err(Failure::service("the service sent a proof for another submission"));
     }
     file.keep()?;
     output.good(format_args!("{}: {}", path.display(), proof.description()));
-    output.line("  verify it anywhere with: attestry verify FILE --trust FILE");
+    output.line(format_args!(
+        "  verify it anywhere with: attestry verify {} --trust {}",
+        shell_word(path),
+        shell_word(policy)
+    ));
     output.json(&attestry_verify::StatusProofReport { file: path.display().to_string(), ..proof });
     Ok(ExitCode::SUCCESS)
 }

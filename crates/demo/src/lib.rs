@@ -5,9 +5,11 @@
 
 #![forbid(unsafe_code)]
 
+mod custody;
 mod links;
 mod members;
 mod packs;
+mod playground;
 mod populate;
 mod release;
 mod review;
@@ -33,7 +35,7 @@ use attestry_client::{failure::Failure, write};
 use attestry_connectors::webhook::Reach;
 use attestry_http::EntriesAccess;
 use attestry_service::{identity::enroll::Invited, intake::browser_module::BrowserModule};
-use attestry_terminal::{Output, block_on, stop_signal};
+use attestry_terminal::{Output, block_on, shell_word, stop_signal};
 use attestry_web::demo::Demo;
 use tokio::{sync::oneshot, task::JoinHandle};
 
@@ -46,7 +48,7 @@ pub struct Arguments {
     /// Loopback address to listen on. Port 0 picks a free port.
     #[arg(long, value_name = "ADDR", default_value = "127.0.0.1:0")]
     listen: SocketAddr,
-    /// Add more sample data and serve it until Ctrl-C, with a page to enter as any role. With the
+    /// Add more sample data and serve it until Ctrl-C, with a page and commands for each role. With the
     /// directory of an earlier demo, serve that demo again.
     #[arg(long)]
     keep: bool,
@@ -86,8 +88,9 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         };
         if !arguments.keep {
             output.line(format_args!(
-                "  explore it in a browser: attestry demo --keep --data {}",
-                data.display()
+                "  explore it in a browser or a terminal: {} demo --keep --data {}",
+                playground::program_name(),
+                shell_word(&data)
             ));
             output.json(&summary);
             return Ok(());
@@ -95,12 +98,14 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         let out_dir = installation.out_dir();
         let running = installation.start_with(Some(links::entry_page(&out_dir, &summary)?)).await?;
         installation.populate(&running, output).await?;
+        playground::prepare(&running.url, &data, &out_dir)?;
         let stop = stop_signal()?;
         details.heading("Direct links");
         let links = links::show(&running.url, &out_dir, &summary, details)?;
         let (url, page) = (&running.url, format!("{}/demo", running.url));
         output.heading(format_args!("Open {page} and choose a role."));
-        output.line("  Press Ctrl-C to stop.");
+        playground::show(&data, output);
+        output.line("\nThe demo is running. Press Ctrl-C to stop.");
         output.json(
             &serde_json::json!({ "demo": summary, "url": url, "page": page, "doors": links }),
         );
@@ -137,10 +142,6 @@ async fn run_steps(
     write(&installation.summary_path(), format!("{facts:#}\n").as_bytes())?;
     output.heading("All steps passed.");
     details.line(format_args!("  the demo's files are in {}", installation.out_dir().display()));
-    output.line(format_args!(
-        "  try it yourself: attestry verify {0} --trust {0}/trust.policy",
-        installation.out_dir().display()
-    ));
     Ok(facts)
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use attestry_client::{failure::Failure, write};
+use attestry_client::{Client, failure::Failure, write};
 use attestry_sdk::{Progress, statements::pack_path};
 use attestry_terminal::Output;
 
@@ -34,11 +34,7 @@ pub async fn export(
     let submitted = submitted.ok_or_else(|| Failure::usage("this build has no samples"))?;
     let client = client(running, out_dir, COUNSEL).await?.for_purpose("legal");
     let file = out_dir.join("pack.zip");
-    // Owner-only permissions, like all member files.
-    write(&file, b"")?;
-    let pack = std::fs::File::options().write(true).open(&file);
-    let pack = pack.map_err(|error| Failure::usage(format!("{}: {error}", file.display())))?;
-    let bytes = client.pack(&pack_path(submitted.id, true, None, None), &pack).await?;
+    let bytes = download(&client, submitted, None, &file).await?;
     let statements = check(&file, out_dir)?;
     output.good(format_args!(
         "{COUNSEL} exports an audit pack for {}: {statements} statements and the files, {bytes} \
@@ -46,6 +42,20 @@ pub async fn export(
         submitted.sample
     ));
     Ok(ExportedPack { file, statements })
+}
+
+/// Writes a submission's pack, with its files, and returns its size in bytes.
+pub async fn download(
+    client: &Client,
+    submitted: &SubmittedSample,
+    log_size: Option<u64>,
+    file: &Path,
+) -> Result<u64, Failure> {
+    // Owner-only permissions, like all member files.
+    write(file, b"")?;
+    let pack = std::fs::File::options().write(true).open(file);
+    let pack = pack.map_err(|error| Failure::usage(format!("{}: {error}", file.display())))?;
+    client.pack(&pack_path(submitted.id, true, None, log_size), &pack).await
 }
 
 /// Verifies the pack again.

@@ -36,7 +36,7 @@ use attestry_verify::{Report, Verdict};
 use uuid::Uuid;
 
 use super::{
-    Installation, RunningService,
+    Installation, RunningService, custody,
     members::{CONTRACTOR, MEMBERS, Member},
     packs::{self, ExportedPack},
     release::{self, PROGRAM},
@@ -142,8 +142,13 @@ pub async fn run_steps(
     let running = installation.start().await?;
     let purged = takedown::purge_copy(&running, &out_dir, &taken_down, details).await?;
     output.good("every recipient has confirmed deletion, and the case is closed");
+
+    output.heading("12. The chain of custody of the first submission, from its audit pack");
+    let first = submissions.first().ok_or_else(|| Failure::usage("this build has no samples"))?;
+    let evidence = custody::export(&running, &out_dir, first).await?;
     let entries = Client::new(&running.url)?.about().await?.size;
     running.stop().await?;
+    custody::show(&evidence, &out_dir, output)?;
     Ok(Summary {
         entries,
         submissions: submissions.len(),
@@ -204,7 +209,7 @@ pub(super) fn key_path(out_dir: &Path, member: &str) -> PathBuf {
     out_dir.join("keys").join(format!("{member}.pem"))
 }
 
-fn signer(out_dir: &Path, member: &str) -> Result<LocalSigner, Failure> {
+pub(super) fn signer(out_dir: &Path, member: &str) -> Result<LocalSigner, Failure> {
     file::read_or_create(&key_path(out_dir, member), &OsEntropy).map_err(Failure::usage)
 }
 

@@ -44,7 +44,8 @@ pub fn event_name(event: &CustodyEvent) -> &str {
 }
 
 /// The note of an event, with display names in place of wire values.
-pub(crate) fn event_note(event: &CustodyEvent) -> Option<String> {
+#[doc(hidden)]
+pub fn event_note(event: &CustodyEvent) -> Option<String> {
     let kind = if is_hold_match(event) { "hold-match" } else { event.event.as_str() };
     event.note.as_deref().map(|note| crate::names::note(kind, note))
 }
