@@ -64,10 +64,23 @@ pub(super) fn ask(question: &str) -> Option<bool> {
 
 /// Options that show each statement and, without `yes`, ask before signing it.
 pub(super) fn prompting(out: Option<&Path>, yes: bool, output: &Output) -> SigningOptions {
+    prompting_with_note(out, yes, None, output)
+}
+
+/// As [`prompting`], with a line between the statement and the question.
+pub(super) fn prompting_with_note(
+    out: Option<&Path>,
+    yes: bool,
+    note: Option<&'static str>,
+    output: &Output,
+) -> SigningOptions {
     let (mut options, saved, output) = (SigningOptions::default(), yes && out.is_some(), *output);
     options.out = out.map(Path::to_owned);
     options.approver = Some(Box::new(move |preview| {
         show_preview(preview, saved, &output);
+        if let Some(note) = note {
+            output.line(note);
+        }
         confirm(yes)
     }));
     options

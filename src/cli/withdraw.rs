@@ -16,7 +16,7 @@ use super::{
     block_on,
     output::{Failure, Output},
     pin::Caller,
-    register::{prompting, report_saved},
+    register::{prompting_with_note, report_saved},
 };
 
 /// What to withdraw.
@@ -27,7 +27,7 @@ pub struct Arguments {
     #[command(flatten)]
     caller: Caller,
     /// Withdraw consent for this purpose only: training, evaluation or redistribution; may be
-    /// repeated. Default: all purposes.
+    /// repeated. An amendment can grant it again. Default: withdraw the whole submission, permanently.
     #[arg(long = "purpose", value_name = "PURPOSE")]
     purposes: Vec<String>,
     /// changed-mind, third-party-claim, confidential-content, personal-data, wrong-statement or
@@ -56,6 +56,9 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let purposes = purposes.ok_or_else(|| {
         Failure::usage("the purpose must be one of: training, evaluation, redistribution")
     })?;
+    let effect = purposes.is_empty().then_some(
+        "This withdraws the whole submission, permanently. To withdraw single purposes, use --purpose.",
+    );
     let scope = if purposes.is_empty() { Scope::Everything } else { Scope::Purposes(purposes) };
     let reason = WithdrawalReason::parse(&arguments.reason).ok_or_else(|| {
         let words: Vec<&str> = WithdrawalReason::ALL.iter().map(|reason| reason.as_str()).collect();
@@ -76,7 +79,7 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         let payload =
             draft_withdrawal(&client, &catalogue, arguments.subject, scope, details, note).await?;
         let about = Subject::Submission(arguments.subject);
-        let said = prompting(out, arguments.yes, output)
+        let said = prompting_with_note(out, arguments.yes, effect, output)
             .sign_payload(&client, about, &payload, &catalogue)
             .await?;
         output.good(format_args!("withdrawn: entry {}", said.registered.index));

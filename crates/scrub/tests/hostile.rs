@@ -119,6 +119,15 @@ fn an_encrypted_entry_is_said_to_be_so() {
     let report = scanner().scan("a.zip", &archive);
     assert_eq!(report.not_read[0].reason, Reason::Encrypted);
     assert_eq!(rules_of(&report), ["file.encrypted"]);
+    let scanner = scanner();
+    let plan = scanner.plan(vec![attestry_scrub::File::of("a.zip", &archive)]);
+    let copier = attestry_scrub::Copier::new(&scanner).with_plan(&plan).expect("a valid plan");
+    let copied = copier.copy("a.zip", &archive);
+    assert!(
+        copied.bytes.is_none() && copied.notes[0].message.contains("password"),
+        "{:?}",
+        copied.notes
+    );
 }
 
 #[test]

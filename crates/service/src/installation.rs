@@ -60,7 +60,7 @@ pub fn browser_module(module: Option<&BrowserModule>) -> Finding {
         Some(module) => Finding::ok(format_args!("SHA-256 {}", module.wasm.sha256)),
         None => Verdict::Warning.because(
             "not installed, so contractors must upload their originals to anonymize them in the browser",
-            "Install from the release archive, or run .ci/install in a checkout.",
+            "Install from the release archive, or run ./install in a checkout.",
         ),
     }
 }
@@ -105,7 +105,8 @@ pub fn mail(server: Option<Result<String, String>>) -> Finding {
 /// Both times are in Unix seconds.
 #[must_use]
 pub fn backups(last: Option<i64>, now: i64) -> Finding {
-    const SCHEDULE: &str = "Run `attestry backup` every day; see docs/operations/backup-and-restore.md.";
+    const SCHEDULE: &str =
+        "Run `attestry backup` every day; see docs/operations/backup-and-restore.md.";
     match last.map(|at| (now - at).max(0) / 3600) {
         None => Verdict::Warning.because("no backup is on record", SCHEDULE),
         Some(hours) if hours < BACKUP_DAYS_MAX * 24 => {

@@ -114,7 +114,10 @@ fn name_of(archive: &mut Archive<'_>, at: usize) -> String {
     named.unwrap_or_else(|| format!("#{at}"))
 }
 
-fn reason_of(error: &ZipError) -> Reason {
+/// Why an archive or one of its entries cannot be read.
+#[doc(hidden)]
+#[must_use]
+pub fn reason_of(error: &ZipError) -> Reason {
     match error {
         ZipError::UnsupportedArchive(ZipError::PASSWORD_REQUIRED) => Reason::Encrypted,
         ZipError::UnsupportedArchive(_) | ZipError::CompressionMethodNotSupported(_) => {

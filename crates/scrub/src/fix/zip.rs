@@ -12,7 +12,7 @@ use crate::finding::Channel;
 use crate::input::Source;
 use crate::kind::Kind;
 use crate::read::ooxml;
-use crate::read::zip::Archive;
+use crate::read::zip::{Archive, reason_of};
 use crate::report::Reason;
 
 pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8>, Reason> {
@@ -31,7 +31,7 @@ pub(super) fn fix(job: &mut Job, path: &[String], bytes: &[u8]) -> Result<Vec<u8
     let mut folders = std::collections::BTreeSet::new();
     for at in 0..archive.len() {
         job.budget.entry()?;
-        let entry = archive.by_index(at).map_err(|_| Reason::Broken)?;
+        let entry = archive.by_index(at).map_err(|error| reason_of(&error))?;
         let name = entry.name().map_err(|_| Reason::Broken)?.into_owned();
         if entry.is_dir() && repositories.is_left_out(name.trim_end_matches('/')) {
             continue;
@@ -79,7 +79,7 @@ pub(super) fn parts(
     let mut parts = Vec::new();
     for at in 0..archive.len() {
         job.budget.entry()?;
-        let entry = archive.by_index(at).map_err(|_| Reason::Broken)?;
+        let entry = archive.by_index(at).map_err(|error| reason_of(&error))?;
         let name = entry.name().map_err(|_| Reason::Broken)?.into_owned();
         if entry.is_dir() {
             continue;

@@ -297,7 +297,7 @@ impl IdentityService {
         }
         let says = format!(
             "{program} is under dual control and must keep two named officers; appoint another first, or if this \
-             key was stolen, ask the operator to run `attestry recover-admin`"
+             key was lost or stolen, ask the operator to run `attestry recover-admin`"
         );
         Err(self.refused_by_dual_control(Action::RevokeKey, says))
     }

@@ -216,7 +216,7 @@ fn ask(
     ))
 }
 
-/// The answers about which submissions, as a selection is written (docs/concepts/releases.md).
+/// The answers about which submissions, as a selection is written (docs/command-line/creating-a-release.md).
 fn conditions(typed: &Typed) -> String {
     // A space would begin another condition.
     let plain = |name: &str| typed.get(name).split_whitespace().collect::<String>();

@@ -23,9 +23,9 @@ sign-done-hint = Ihr Browser hat jede Quittung bis zur Wurzel verfolgt, die das 
 # Taking consent back
 
 withdraw = Einwilligung widerrufen
-withdraw-lead = Sobald Sie signieren, darf Ihre Arbeit für die gewählten Zwecke nicht mehr genutzt werden. Ein Widerruf für alle Zwecke ist endgültig. Einen einzelnen Zweck können Sie nur durch eine Änderung der Einreichung wieder freigeben.
+withdraw-lead = Sobald Sie signieren, darf Ihre Arbeit für die gewählten Zwecke nicht mehr genutzt werden. Der Widerruf für die gesamte Einreichung ist endgültig. Einzeln gewählte Zwecke können Sie nur durch eine Änderung der Einreichung wieder freigeben.
 withdraw-scope = Einwilligung widerrufen für
-withdraw-everything = Alle Zwecke
+withdraw-everything = Die gesamte Einreichung
 withdraw-only = Nur diese Zwecke:
 withdraw-why = Grund
 withdraw-note = Details

@@ -23,9 +23,9 @@ sign-done-hint = Your browser verified each receipt against the log’s signed r
 # Taking consent back
 
 withdraw = Withdraw consent
-withdraw-lead = As soon as you sign, your work may no longer be used for the purposes that you select. A withdrawal for all purposes is final. A single purpose can be granted again only by amending the submission.
+withdraw-lead = As soon as you sign, your work may no longer be used for the purposes that you select. Withdrawing the whole submission is permanent. Purposes that you select one by one can be granted again only by amending the submission.
 withdraw-scope = Withdraw consent for
-withdraw-everything = All purposes
+withdraw-everything = The whole submission
 withdraw-only = Only these purposes:
 withdraw-why = Reason
 withdraw-note = Details
