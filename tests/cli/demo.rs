@@ -7,6 +7,7 @@ use serde_json::Value;
 use crate::cli::{
     browser::Browser,
     support::{DONE, Service, USAGE, attestry, finish_within, names, program, text},
+    transcript::Terminal,
 };
 use crate::support::TIMEOUT;
 
@@ -26,7 +27,7 @@ const BEHIND_DOORS: [(&str, &str); 11] = [
 ];
 
 /// What the story has to mention, besides the command to try.
-const TOLD: [&str; 18] = [
+const TOLD: [&str; 19] = [
     "1.",
     "2.",
     "3.",
@@ -38,6 +39,7 @@ const TOLD: [&str; 18] = [
     "9.",
     "10.",
     "11.",
+    "12.",
     "cannot erase it alone",
     "the earlier audit pack still verifies",
     "was erased again before the service started serving",
@@ -54,28 +56,29 @@ fn whole_demo(arguments: &[&str]) -> String {
 
 #[test]
 fn the_demonstration_holds_is_told_and_does_not_run_twice_in_one_place() {
-    let directory = tempfile::tempdir().unwrap();
-    let data = directory.path().join("demo");
-    let told = whole_demo(&["demo", "--data", text(&data)]);
+    let mut terminal = Terminal::new();
+    let data = terminal.path("playground");
+    let told = terminal.enter("target/debug/attestry demo --data playground").exits(DONE).stdout;
     for words in TOLD {
         assert!(told.contains(words), "{words} is not in\n{told}");
     }
     assert!(!told.contains('\u{1b}'), "no colours where there is no terminal");
-    assert!(told.lines().count() <= 42, "{told}");
-    assert!(told.lines().last().unwrap().contains("attestry demo --keep"), "{told}");
-    let tried = told.lines().find_map(|line| line.split_once("try it yourself: attestry "));
+    assert!(told.lines().count() <= 60, "{told}");
+    assert!(told.lines().last().unwrap().contains(" demo --keep --data playground"), "{told}");
+    let tried = told.lines().find_map(|line| line.split_once("try it yourself: "));
     let (_, command) = tried.expect("a command to try");
-    let arguments: Vec<&str> = command.split_whitespace().collect();
-    attestry(&arguments).exits(DONE);
+    let verdict = terminal.enter(command).exits(DONE).stdout;
+    assert!(told.contains(verdict.lines().last().unwrap()), "{verdict}");
 
     // It takes a minute: whoever wants to look around afterwards is shown the same one.
     let service = Service::of(&["--json", "demo", "--keep", "--data", text(&data)], &data);
-    what_it_left_is_what_it_says(service, directory.path());
+    what_it_left_is_what_it_says(service, &terminal.path(""));
 
     let again = attestry(&["demo", "--data", text(&data)]).exits(USAGE);
     again.says("is not empty");
     let again = attestry(&["--json", "demo", "--data", text(&data)]).exits(USAGE);
     assert_eq!(again.json()["exit_code"], USAGE);
+    super::readme::follow_the_short_path(terminal, &told);
 }
 
 #[test]
@@ -130,7 +133,7 @@ fn each_door_opens_into_a_filled_site(doors: &Value) {
 }
 
 fn what_it_left_is_what_it_says(service: Service, directory: &Path) {
-    let data = directory.join("demo");
+    let data = directory.join("playground");
     let facts = service.announced()["demo"].clone();
     let policy = directory.join("log.policy");
     let pin = ["trust", service.url(), "--out", text(&policy)];

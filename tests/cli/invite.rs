@@ -10,9 +10,9 @@ use serde_json::{Value, json};
 
 use crate::cli::{
     mail::MailServer,
-    readme::AT_A_TERMINAL,
     scene::Scene,
     support::{DONE, REFUSED, USAGE, attestry, finish, text},
+    transcript::AT_A_TERMINAL,
 };
 
 /// A workbook with notes, a title, numeric and formatted IDs, a filtered row and a second list.

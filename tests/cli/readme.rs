@@ -1,67 +1,59 @@
-//! The walkthrough of the manual, line by line as it is written, by someone at a terminal who answers yes.
+//! The README's short path, and the other commands that `demo --keep` prints. The demo's test calls this, because a
+//! second demo would take as long again.
 
-use std::{path::Path, process::Stdio};
+use std::fs;
 
-use crate::cli::support::{DONE, Service, finish, text};
+use super::{
+    support::{DONE, REFUSED, names},
+    transcript::{Terminal, steps},
+};
 
-const WALKTHROUGH: &str = include_str!("../../docs/command-line/walkthrough.md");
-const ADDRESS: &str = "http://127.0.0.1:8080";
+const README: &str = include_str!("../../README.md");
+const OWN_LOGIN: &str = r#"{"server": "https://log.example.com", "key": "/home/me/me.pem"}"#;
 
-/// Runs a shell line on a terminal of its own, and types the answer that follows it.
-pub const AT_A_TERMINAL: &str = "
-import os, subprocess, sys
-keyboard, terminal = os.openpty()
-os.write(keyboard, sys.argv[2].encode() + b'\\n')
-sys.exit(subprocess.run(['sh', '-c', sys.argv[1]], stdin=terminal).returncode)
-";
+/// `playground` has a finished demo, whose steps printed `story`.
+pub fn follow_the_short_path(mut terminal: Terminal, story: &str) {
+    let state = terminal.home().join(".local/state/attestry");
+    fs::create_dir_all(&state).unwrap();
+    fs::write(state.join("login.json"), OWN_LOGIN).unwrap();
 
-/// The commands of the section, without comments, and with continued lines joined.
-fn walkthrough() -> Vec<String> {
-    let section =
-        WALKTHROUGH.split_once("\n## Commands\n").unwrap().1.split("\n## ").next().unwrap();
-    let joined = section.replace("\\\n", "");
-    let lines = joined.lines().filter_map(|line| line.strip_prefix("    "));
-    lines.filter(|line| !line.starts_with('#')).map(str::to_owned).collect()
-}
-
-/// The word that follows `mark`.
-fn after(mark: &str, printed: &str) -> Option<String> {
-    Some(printed.rsplit_once(mark)?.1.split_whitespace().next()?.to_owned())
-}
-
-#[test]
-fn every_line_of_the_walkthrough_works_in_order() {
-    let folder = tempfile::tempdir().unwrap();
-    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs");
-    std::os::unix::fs::symlink(docs, folder.path().join("docs")).unwrap();
-    let lines = walkthrough();
-    assert!(lines.len() >= 30, "{lines:#?}");
-
-    // The one difference from the manual: a free port.
-    let data = folder.path().join("ledger");
-    let serve = lines[0].strip_prefix("attestry serve --data ledger ").unwrap();
-    let service = Service::start_with(&data, &serve.split(' ').collect::<Vec<_>>());
-    let mut code = after("/enroll#", service.announced()["admin_link"].as_str().unwrap()).unwrap();
-    let mut submission = String::new();
-
-    let programs = Path::new(env!("CARGO_BIN_EXE_attestry")).parent().unwrap();
-    let path = format!("{}:{}", text(programs), std::env::var("PATH").unwrap());
-    for line in &lines[1..] {
-        let typed = line.replace(ADDRESS, service.url()).replace("SUBMISSION", &submission);
-        let mut command = std::process::Command::new("python3");
-        command.args(["-c", AT_A_TERMINAL, &typed.replace("#CODE", &format!("#{code}")), "y"]);
-        command.current_dir(folder.path()).env("PATH", &path).env("NO_COLOR", "1");
-        command.env("XDG_STATE_HOME", folder.path().join("state"));
-        command.env_remove("ATTESTRY_SERVER").env_remove("ATTESTRY_KEY");
-        command.env("ATTESTRY_MODEL_DIR", crate::cli::support::NO_MODEL);
-        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-        let run = finish(command);
-        assert_eq!(run.code, DONE, "{line}: {run:?}");
-        code = after("/enroll#", &run.stdout).unwrap_or(code);
-        if line.starts_with("attestry submit ") {
-            submission = after("✓ submission ", &run.stdout).unwrap();
-        }
+    let steps = steps(README);
+    let printed = terminal.start(&steps[0], "Ctrl-C");
+    terminal.require_shown(&steps[0], &format!("{story}{printed}"));
+    for step in &steps[1..] {
+        terminal.run(step);
     }
-    let memo = format!("release/submissions/{submission}/deliverable");
-    assert!(folder.path().join(memo).is_dir());
+
+    let typed = steps.iter().filter_map(|step| step.command.strip_prefix("attestry "));
+    let typed = Vec::from_iter(typed.map(|arguments| terminal.typed(arguments)));
+    let submission = typed[1].split(' ').nth(1).unwrap();
+    let offered = printed.lines().filter_map(|line| line.strip_prefix("    "));
+    let offered =
+        offered.map(|it| it.replace("YOUR_FILE", "advice.txt").replace("SUBMISSION", submission));
+    let offered = Vec::from_iter(offered);
+    let (short_path, further) = offered.split_at(4);
+    assert_eq!(Vec::from_iter(short_path.iter().map(|it| it.split_once(' ').unwrap().1)), typed);
+    for command in further {
+        terminal.enter(command).exits(DONE);
+    }
+    let check = further.iter().find(|command| command.contains(" check ")).unwrap();
+    assert!(terminal.enter(check).exits(REFUSED).stdout.contains("not found"));
+    let proof = "attestry verify proof/* --trust playground/demo/trust.policy --released";
+    terminal.enter(&format!("{proof} playground/try/memo.docx")).exits(DONE);
+    terminal.enter(&format!("{proof} advice.txt")).exits(REFUSED);
+
+    // A real document has properties and names, which the example answers must allow.
+    let deck = "'docs/samples/03-pitch-deck/deliverable/Mobile library pitch.pptx'";
+    let again = short_path[0].replace("advice.txt", deck).replace("my-submission", "my-deck");
+    let shown = terminal.enter(&again).exits(DONE).stdout;
+    let (_, summary) = shown.split_once("The scan has ").unwrap();
+    let (summary, _) = summary.split_once("Sign them?").unwrap();
+    assert!(
+        summary.contains("medium  Person's name (") && summary.contains("pitch.pptx"),
+        "{summary}"
+    );
+    assert!(summary.lines().count() <= 12 && !shown.contains('•'), "{summary}");
+
+    assert_eq!(names(&state), ["login.json"]);
+    assert_eq!(fs::read_to_string(state.join("login.json")).unwrap(), OWN_LOGIN);
 }

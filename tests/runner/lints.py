@@ -26,6 +26,7 @@ def rust_format(context: Context) -> None:
 
 
 def shell_syntax(context: Context) -> None:
+    context.run("bash", "-n", ROOT / "install")
     for folder in SCRIPT_FOLDERS:
         for file in sorted((ROOT / folder).iterdir()):
             if file.is_file() and file.read_bytes().startswith((b"#!/usr/bin/env bash", b"#!/bin/sh")):

@@ -8,6 +8,7 @@ use std::path::Path;
 
 mod dependencies;
 mod licenses;
+mod links;
 mod schemas;
 mod source;
 

@@ -5,7 +5,10 @@ use std::path::Path;
 
 /// Folders that hold no source of ours.
 const SKIPPED: [&str; 6] = ["target", ".git", ".tools", "__pycache__", "node_modules", ".github"];
-const TEXT: [&str; 10] = ["rs", "md", "py", "toml", "sql", "txt", "ts", "js", "css", "html"];
+/// Top-level folders in which the commands of the README and the walkthrough keep submitted work.
+const LEFT_BY_THE_README: [&str; 2] = ["playground", "release"];
+const TEXT: [&str; 13] =
+    ["rs", "md", "py", "toml", "sql", "txt", "ts", "js", "mjs", "css", "html", "ftl", "yml"];
 
 /// One text file of the repository.
 pub struct Source {
@@ -44,7 +47,8 @@ fn walk(root: &Path, folder: &Path, found: &mut Vec<Source>) {
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         let relative =
             path.strip_prefix(root).expect("under the root").to_string_lossy().into_owned();
-        let is_sample = relative.starts_with("docs/samples/0");
+        let is_sample = relative.starts_with("docs/samples/0")
+            || LEFT_BY_THE_README.contains(&relative.as_str());
         if path.is_dir() {
             if !SKIPPED.contains(&name.as_str()) && !is_sample {
                 walk(root, &path, found);
