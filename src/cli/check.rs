@@ -1,7 +1,8 @@
 //! `attestry check`: whether loose files are in a release that was downloaded, and whether they may still be used.
 //!
-//! Files are looked up in the releases on this machine. The service is asked only for its public log, so it learns
-//! nothing about the files, and the answer tells nothing about content that the caller did not receive.
+//! Files are looked up in the releases on this machine. The service is asked only for its public log and for what is
+//! suspended in each release, so it learns nothing about the files. The answer tells nothing about content that the
+//! caller did not receive.
 
 use std::{
     collections::HashSet,
@@ -11,6 +12,7 @@ use std::{
     process::ExitCode,
 };
 
+use attestry_client::Client;
 use attestry_proof::{hash::Hash, litter::Litter, payload::recall::Disposition};
 use attestry_sdk::{
     scan::files::sha256_of,
@@ -113,15 +115,21 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let releases = releases_in(within)?;
     let temporary = tempfile::tempdir().map_err(Failure::usage)?;
     let state = state.clone().unwrap_or_else(|| temporary.path().join("log.state"));
-    let (trust, size) = block_on(follow(caller, &state))?;
-    if let Some(proof) = proof {
-        fs::create_dir(proof).map_err(|error| unusable(proof, &error))?;
+    if let Some(proof) = proof.as_ref().filter(|it| it.exists()) {
+        return Err(unusable(proof, &"it already exists; give --proof a new directory"));
     }
     let wanted: HashSet<Hash> = hashes.iter().copied().collect();
-    let mut matches = Vec::new();
-    for directory in &releases {
-        matches.extend(look_in(directory, &wanted, (&trust, &state), proof.as_deref())?);
-    }
+    let (trust, size, matches) = block_on(async {
+        let client = caller.connect().await?;
+        let (size, mut matches) = (follow(&client, &state).await?, Vec::new());
+        if let Some(proof) = proof {
+            fs::create_dir(proof).map_err(|error| unusable(proof, &error))?;
+        }
+        for directory in &releases {
+            matches.extend(look_in(directory, &wanted, &client, &state, proof.as_deref()).await?);
+        }
+        Ok((client.pin()?.path().to_owned(), size, matches))
+    })?;
     let answers: Vec<Answer<'_>> =
         files.iter().zip(&hashes).map(|(file, hash)| Answer::new(file, *hash, &matches)).collect();
     answers.iter().for_each(|answer| answer.show(&trust, output));
@@ -172,19 +180,34 @@ fn releases_in(directories: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
     Ok(releases)
 }
 
-/// Updates the state file; returns the trust policy and the size of the log.
-async fn follow(caller: &Caller, state: &Path) -> Result<(PathBuf, u64), Failure> {
-    let client = caller.connect().await?;
-    let before = read_state(state, &client)?;
-    let (known, _) = follow_log(&client, before).await?;
+/// Updates the state file, and returns the size of the log.
+async fn follow(client: &Client, state: &Path) -> Result<u64, Failure> {
+    let before = read_state(state, client)?;
+    let (known, _) = follow_log(client, before).await?;
     save_state(state, &known)?;
-    Ok((client.pin()?.path().to_owned(), known.size().0))
+    Ok(known.size().0)
 }
 
-fn look_in(
+/// What the service has suspended in a release. A legal hold acts at once, but the log gets each status later. A caller
+/// who may not read the release has only the log.
+async fn suspended_now(
+    client: &Client,
+    program: &str,
+    version: &str,
+) -> Result<HashSet<Uuid>, Failure> {
+    match client.suspended_members(program, version).await {
+        Err(failure) if failure.status().is_some_and(|it| [401, 403].contains(&it.as_u16())) => {
+            Ok(HashSet::new())
+        }
+        listed => Ok(HashSet::from_iter(listed?)),
+    }
+}
+
+async fn look_in(
     directory: &Path,
     wanted: &HashSet<Hash>,
-    (trust, state): (&Path, &Path),
+    client: &Client,
+    state: &Path,
     proofs: Option<&Path>,
 ) -> Result<Vec<Match>, Failure> {
     let refused = |reason: &dyn Display| {
@@ -193,10 +216,12 @@ fn look_in(
             directory.display()
         ))
     };
-    let mut pairs =
-        Pairs::open(directory, trust, Some(state), None).map_err(|error| refused(&error))?;
+    let mut pairs = Pairs::open(directory, client.pin()?.path(), Some(state), None)
+        .map_err(|error| refused(&error))?;
     let places = pairs.find(wanted).map_err(|fault| refused(&fault))?;
     let release = pairs.release();
+    let suspended =
+        suspended_now(client, release.program.as_str(), release.version.as_str()).await?;
     let proof =
         proofs.filter(|_| !places.is_empty()).map(|it| it.join(release.release.to_string()));
     // A second copy of the same release needs no second proof.
@@ -210,7 +235,10 @@ fn look_in(
     let matches =
         places.into_iter().map(|Place { sha256, submission, path, findings, .. }| Match {
             sha256,
-            status: findings.iter().map(Status::of).max().unwrap_or(Status::Cleared),
+            status: (findings.iter().map(Status::of))
+                .chain(suspended.contains(&submission).then_some(Status::Suspended))
+                .max()
+                .unwrap_or(Status::Cleared),
             program: release.program.to_string(),
             version: release.version.to_string(),
             purpose: release.purpose.to_string(),

@@ -44,9 +44,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     // An earlier service sends no status.
     let status = if shown.status.is_empty() { &found.state } else { &shown.status };
     output.line(format_args!("submission {}: {status}", found.id));
+    // A new hold is in force before the decisions that end the clearance.
+    let cleared_for = if status == "held" { &Vec::new() } else { &found.cleared_for };
     for (label, values) in [
         ("also", &shown.further_statuses),
-        ("cleared for", &found.cleared_for),
+        ("cleared for", cleared_for),
         ("missing", &found.missing),
     ] {
         if !values.is_empty()

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::cli::{
     purge::published,
     releases::{Released, codes, copied},
-    support::{DONE, REFUSED, USAGE, names},
+    support::{DONE, JOB_INTERVAL_MS, REFUSED, USAGE, names, program},
 };
 
 /// Leaves litter at every level of a release; returns how many files and folders that is.
@@ -161,4 +161,41 @@ fn a_loose_file_is_found_with_its_status_and_a_proof() {
     fs::write(list, edited).unwrap();
     assert!(check(&[&loose[0]]).exits(REFUSED).json()["error"].is_string());
     scene.run("lab", &["check", &loose[0], "--in", &proofs]).exits(USAGE);
+}
+
+#[test]
+fn a_loose_file_is_suspended_as_soon_as_a_hold_is_placed() {
+    let Released { scene, ids } = Released::taken_along();
+    // Without its background jobs, the service does not log the suspension.
+    let scene = scene.restarted_as(|_, arguments| {
+        let slow = |word| if word == JOB_INTERVAL_MS { "60000" } else { word };
+        program(&Vec::from_iter(arguments.iter().copied().map(slow)))
+    });
+    scene.join("operations", "legal", "holly");
+    let files = ids
+        .each_ref()
+        .map(|id| scene.at(&format!("release/submissions/{id}/deliverable/work/large.bin")));
+    let statuses = |code| {
+        let answer =
+            scene.run("lab", &["check", &files[0], &files[1], "--in", &scene.at("release")]);
+        let answer = answer.exits(code).json();
+        answer["files"].as_array().unwrap().iter().map(|it| it["status"].clone()).collect::<Value>()
+    };
+    let hold = [
+        "hold",
+        "place",
+        "--program",
+        "operations",
+        "--matter",
+        "A v. B",
+        "--authority",
+        "A letter.",
+        "--yes",
+    ];
+    scene
+        .run("holly", &[&hold[..], &["--submission", &ids[0], "--preserve-only"]].concat())
+        .exits(DONE);
+    assert_eq!(statuses(DONE), json!(["cleared", "cleared"]));
+    scene.run("holly", &[&hold[..], &["--submission", &ids[1]]].concat()).exits(DONE);
+    assert_eq!(statuses(REFUSED), json!(["cleared", "suspended"]));
 }
