@@ -21,7 +21,7 @@ use attestry_sdk::{
 
 use super::{
     block_on,
-    login::saving::{login_command, save_enrolled, unused_name},
+    login::saving::{login_command, save_enrolled, suggest_login, unused_name},
     output::{Failure, Output},
     passphrase::Unlocking,
     pin::path_beside,
@@ -36,7 +36,7 @@ const KEY_NAME_DIGITS: usize = 16;
 pub struct Arguments {
     /// Invitation link, ADDRESS/enroll#CODE.
     link: Option<String>,
-    /// Key to enroll, if you have one. Default: ATTESTRY_KEY, or a new key that is kept with your logins.
+    /// Key to enroll, if you have one. Default: a new key, which is kept with your logins; without --as, ATTESTRY_KEY if it is set.
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
     /// Protect the new key with a passphrase, which you are prompted for. --passphrase-file does so without a prompt.
@@ -61,7 +61,7 @@ pub fn run(
     output: &Output,
 ) -> Result<ExitCode, Failure> {
     let (server, code) = match (&arguments.link, &arguments.server, &arguments.code) {
-        (Some(link), ..) => parse_link(link.trim())?,
+        (Some(link), ..) => parse_link(link.trim_matches(surrounds_link))?,
         (None, Some(server), Some(code)) => (server.as_str(), code.as_str()),
         _ => return Err(Failure::usage("pass an invitation link, or --server and --code")),
     };
@@ -97,7 +97,10 @@ pub fn run(
         output.line("  Confirm the fingerprint with the operator through a separate channel.");
     }
     let mut name = name.cloned();
-    if !save_enrolled(server, &key, name.as_ref(), output)? && arguments.key.is_none() {
+    let is_saved = save_enrolled(server, &key, name.as_ref(), output)?;
+    if !is_saved && arguments.key.is_some() {
+        suggest_login(server, &key, output);
+    } else if !is_saved {
         // The user did not choose this key's path, and should not have to type it.
         let role = record.roles.first().map_or("member", String::as_str);
         name = unused_name(&format!("{}-{role}", record.program)).or_else(|| unused_name("login"));
@@ -107,6 +110,11 @@ pub fn run(
     let (origin, pin) = (pin.origin(), path_beside(&key));
     output.json(&Enrolled { answer, origin, fingerprint, pin, file: key, login });
     Ok(ExitCode::SUCCESS)
+}
+
+/// Whether a character is one that an e-mail or a sentence puts around a link.
+fn surrounds_link(character: char) -> bool {
+    character.is_whitespace() || ".,;<>()\"'".contains(character)
 }
 
 /// The file for an invitation's new key. Its name follows from the code, so that a second attempt finds the key of

@@ -6,7 +6,7 @@ use attestry_client::Client;
 use attestry_platform::{
     clock::{Clock as _, SystemClock},
     entropy::{OsEntropy, random_bytes},
-    keys::Signer as _,
+    keys::{Signer as _, file},
 };
 use attestry_proof::{
     cose::Subject,
@@ -19,7 +19,7 @@ use attestry_proof::{
         text::{Line, Name},
     },
 };
-use attestry_sdk::{named_login::LoginName, signing::preview::catalogue};
+use attestry_sdk::{login::Login, named_login::LoginName, signing::preview::catalogue};
 
 use super::{
     block_on,
@@ -64,7 +64,12 @@ pub fn rotate(
         answer.key.thumbprint, answer.registered.index
     ));
     output.line(format_args!("  sign with {} from now on", arguments.to.display()));
-    saving::follow_rotation(arguments.caller.key_file(), &arguments.to, login, output);
+    saving::follow_key(
+        |saved| saved.has_key(arguments.caller.key_file()),
+        &arguments.to,
+        login,
+        output,
+    );
     output.json(&answer);
     Ok(ExitCode::SUCCESS)
 }
@@ -186,7 +191,14 @@ pub fn replace(
     output: &Output,
 ) -> Result<ExitCode, Failure> {
     let lost = thumbprint(&arguments.lost)?;
-    login.map(|name| name.require_available(&arguments.key)).transpose()?;
+    // A stolen key's file is still there.
+    let has_lost_key =
+        |saved: &Login| file::read(&saved.key).is_ok_and(|it| it.public_key().thumbprint() == lost);
+    if let Some(name) = login
+        && !name.read().is_ok_and(|saved| saved.as_ref().is_some_and(has_lost_key))
+    {
+        name.require_available(&arguments.key)?;
+    }
     let signer = arguments.unlocking.read(&arguments.key)?;
     let server = &arguments.server;
     let (pin, pinned, answer) = block_on(async {
@@ -203,7 +215,11 @@ pub fn replace(
         answer.key.thumbprint, answer.registered.index
     ));
     output.line(format_args!("  log pinned in {}", path_beside(&arguments.key).display()));
-    saving::save_enrolled(server, &arguments.key, login, output)?;
+    let moved = saving::follow_key(has_lost_key, &arguments.key, login, output);
+    if (login.is_some() || !moved) && !saving::save_enrolled(server, &arguments.key, login, output)?
+    {
+        saving::suggest_login(server, &arguments.key, output);
+    }
     output.json(&answer);
     Ok(ExitCode::SUCCESS)
 }

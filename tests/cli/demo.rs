@@ -68,7 +68,8 @@ fn the_demonstration_holds_is_told_and_does_not_run_twice_in_one_place() {
     let tried = told.lines().find_map(|line| line.split_once("try it yourself: "));
     let (_, command) = tried.expect("a command to try");
     let verdict = terminal.enter(command).exits(DONE).stdout;
-    assert!(told.contains(verdict.lines().last().unwrap()), "{verdict}");
+    let (verdict, _age) = verdict.lines().last().unwrap().rsplit_once("; ").unwrap();
+    assert!(verdict.starts_with("VERIFIED: complete") && told.contains(verdict), "{verdict}");
 
     // It takes a minute: whoever wants to look around afterwards is shown the same one.
     let service = Service::of(&["--json", "demo", "--keep", "--data", text(&data)], &data);

@@ -8,7 +8,7 @@ use crate::cli::{
     login::with,
     proxy::{Answer, Proxy},
     scene::Scene,
-    support::{DONE, REFUSED, SERVICE, USAGE, attestry, names, program, text},
+    support::{DONE, REFUSED, SERVICE, USAGE, attestry, finish, names, program, text},
 };
 
 /// Only an administrator may run this.
@@ -36,7 +36,7 @@ fn saved() -> BTreeMap<String, Vec<u8>> {
 fn a_link_is_enough_and_a_later_one_leaves_the_default_login() {
     let scene = Scene::new();
     attestry(&["logout"]).exits(DONE);
-    let first = enroll(&format!(" {}\r\n", scene.invite(&["admin"])), &[]);
+    let first = enroll(&format!(" <{}>.\r\n", scene.invite(&["admin"])), &[]);
     assert_eq!(first["login"], Value::Null);
     let file = fs::metadata(first["file"].as_str().unwrap()).unwrap();
     assert_eq!(file.permissions().mode() & 0o777, 0o600);
@@ -106,6 +106,7 @@ fn mistakes_are_named_and_change_nothing() {
         (&["enroll", &unused, "--as", "ADA"], USAGE, "the name ada is taken"),
         (&["login", "--as", "ada", "--server", &url, "--key", &me], USAGE, "the name ada is taken"),
         (&["enroll", &unused, "--as", "a b"], USAGE, "a login's name has"),
+        (&["enroll", &unused, "--as", "default"], USAGE, "has no name"),
         (&["enroll", &unused, "--as", ""], USAGE, "a login's name has"),
         (&["enroll", &unused, "--protect"], USAGE, "--passphrase-file"),
         // A path that is a key, and not a login.
@@ -168,4 +169,49 @@ fn a_new_key_can_have_a_passphrase_and_its_logins_follow_a_rotation() {
         attestry(&[&INVITE[..], &["--as", name]].concat()).exits(DONE);
     }
     assert_eq!(key_of(&[], &["--as", "cara"]), other["key"]["thumbprint"]);
+}
+
+#[test]
+fn a_login_survives_its_working_directory_and_follows_a_replacement() {
+    let scene = Scene::new();
+    for (role, name) in [("contractor", "cara"), ("legal", "lena"), ("legal", "leo")] {
+        scene.join("main", role, name);
+    }
+    fs::create_dir(scene.path("below")).unwrap();
+    for name in ["cara", "work"] {
+        let mut login =
+            program(&["login", "--as", name, "--server", &scene.url(), "--key", "../cara.pem"]);
+        login.current_dir(scene.path("below"));
+        finish(login).exits(DONE);
+    }
+    fs::remove_dir(scene.path("below")).unwrap();
+    let (lost, next) = (scene.thumbprint("cara"), scene.key("next"));
+    assert_eq!(key_of(&[], &["--as", "cara"]), lost);
+
+    attestry(&["key", "new", "--out", &next]).exits(DONE);
+    let new = scene.thumbprint("next");
+    for officer in ["lena", "leo"] {
+        let approve = [
+            "key",
+            "approve",
+            &lost,
+            "--with",
+            &new,
+            "--identity",
+            "video",
+            "--seen",
+            "Passport",
+            "--yes",
+        ];
+        scene.run(officer, &approve).exits(DONE);
+    }
+    with(&[("ATTESTRY_LOGIN", "cara")], &["key", "replace", &lost, "--key", &next]).exits(DONE);
+    for name in ["cara", "work"] {
+        assert_eq!(key_of(&[], &["--as", name]), new);
+    }
+
+    fs::remove_file(next).unwrap();
+    let refused =
+        attestry(&["program", "list", "--as", "cara"]).exits(USAGE).says("have it replaced");
+    assert!(!refused.stderr.contains("key new"), "{refused:?}");
 }

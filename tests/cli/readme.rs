@@ -54,6 +54,8 @@ pub fn follow_the_short_path(mut terminal: Terminal, story: &str) {
     );
     assert!(summary.lines().count() <= 12 && !shown.contains('•'), "{summary}");
 
-    assert_eq!(names(&state), ["login.json"]);
+    let mut own = names(&state);
+    own.retain(|name| !name.starts_with("copies/"));
+    assert_eq!(own, ["login.json"]);
     assert_eq!(fs::read_to_string(state.join("login.json")).unwrap(), OWN_LOGIN);
 }

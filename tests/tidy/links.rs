@@ -6,8 +6,9 @@ use regex::Regex;
 
 use super::{Source, Violation, link_target, require_none, tree, violation};
 
-static MANUAL_PATH: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r"docs/[\w/.-]+\.(md|toml|json|yml|py)(#[\w-]+)?").unwrap());
+static MANUAL_PATH: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"docs/[\w/.-]+\.(md|toml|json|yml|py)(#[\w-]+)?").expect("a valid pattern")
+});
 
 fn pages(sources: &[Source]) -> impl Iterator<Item = &Source> {
     sources.iter().filter(|source| source.path.ends_with(".md"))

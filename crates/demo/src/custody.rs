@@ -46,7 +46,8 @@ pub fn show(evidence: &Evidence, out_dir: &Path, output: &Output) -> Result<(), 
     let trust = out_dir.join("trust.policy");
     let mut arguments = attestry_verify::Arguments::of(vec![evidence.pack.clone()], trust.clone());
     arguments.status = Some(evidence.state.clone());
-    let report = verify(&arguments, false, &Progress::default())?;
+    let mut report = verify(&arguments, false, &Progress::default())?;
+    report.check_age(std::time::SystemTime::now(), None);
     let text = report.to_text(output.has_color());
     if !report.verified {
         return Err(Failure::refused(format!("the audit pack: {text}")));

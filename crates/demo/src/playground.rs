@@ -34,7 +34,7 @@ const REQUEST: &str =
     "Please prepare the document that we discussed, and send it to me by Friday.\n";
 /// A word that begins with `@` is a path in the demo's directory.
 const COMMANDS: &str = "\
-Or try it in a second terminal. Replace YOUR_FILE with a file of your own, and SUBMISSION with the ID that the first command prints.
+Or try it in a second terminal. Replace YOUR_FILE with a file of your own (the samples are already submitted), and SUBMISSION with the ID that the first command prints.
 # The contractor attests to your file, with example answers, and submits it. The scan stops a file that has secrets.
 submit --as @logins/contractor --request @try/request.txt --deliverable YOUR_FILE --answers @try/answers.toml --out my-submission
 # The legal officer exports its audit pack.
@@ -82,6 +82,7 @@ pub fn prepare(url: &str, data: &Path, out_dir: &Path) -> Result<(), Failure> {
 }
 
 /// The example answers say that the files have no comments, properties or links. A visitor's file may have any of them.
+/// Only covered text stays ruled out, because accepting it would keep the work from being cleared.
 fn accepting_hidden_content(answers: &str) -> String {
     let mut table = "";
     let mut lines = Vec::new();
@@ -90,7 +91,9 @@ fn accepting_hidden_content(answers: &str) -> String {
             table = line;
         }
         lines.push(match line.split_once(" = ") {
-            Some((channel, _)) if table == "[redaction-check.hidden_channels]" => {
+            Some((channel, _))
+                if table == "[redaction-check.hidden_channels]" && channel != "covered-text" =>
+            {
                 format!("{channel} = \"accepted\"\n")
             }
             _ => format!("{line}\n"),

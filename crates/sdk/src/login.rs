@@ -3,7 +3,7 @@
 use std::{
     env, fs,
     io::{self, Read as _},
-    path::{Path, PathBuf},
+    path::{Component, Path, PathBuf},
 };
 
 use attestry_client::{Client, failure::Failure, pin::Pin, write};
@@ -124,8 +124,29 @@ impl Login {
         fs::canonicalize(key).is_ok_and(|key| fs::canonicalize(&self.key).is_ok_and(|it| it == key))
     }
 
+    /// Fails if the key file is gone. The usual advice for a missing key, to create and enroll one, would be wrong here.
+    #[doc(hidden)]
+    pub fn require_key(self) -> Result<Self, String> {
+        if self.key.try_exists().is_ok_and(|exists| !exists) {
+            return Err(format!(
+                "your login's key file {} is missing. Put it back from a backup, or if you moved it, run `attestry \
+                 login` with its new path. If it is lost, have it replaced, and do not ask for a new invitation; see \
+                 docs/concepts/members-and-keys.md#replacing-a-lost-key",
+                self.key.display()
+            ));
+        }
+        Ok(self)
+    }
+
     pub(crate) fn new(server: &str, key: &Path) -> Result<Self, Failure> {
-        let key = std::path::absolute(key).map_err(Failure::usage)?;
+        let mut key = std::path::absolute(key).map_err(Failure::usage)?;
+        // With `..` in it, the path would depend on a directory that the key is not in.
+        if key.components().any(|it| it == Component::ParentDir)
+            && let (Some(Ok(directory)), Some(name)) =
+                (key.parent().map(fs::canonicalize), key.file_name())
+        {
+            key = directory.join(name);
+        }
         Ok(Self { server: server.trim_end_matches('/').to_owned(), key })
     }
 

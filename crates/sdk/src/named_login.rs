@@ -38,6 +38,9 @@ impl LoginName {
             }));
         }
         let name = text.to_str().unwrap_or_default().to_ascii_lowercase();
+        if name == "default" {
+            return Err("the default login has no name; to use it, name no login".to_owned());
+        }
         let is_valid = name.len() <= NAME_BYTES_MAX
             && name.starts_with(|first: char| first.is_ascii_alphanumeric())
             && name.chars().all(|it| it.is_ascii_alphanumeric() || "-_.".contains(it));
@@ -66,8 +69,10 @@ impl LoginName {
         let entries = directory().and_then(|it| fs::read_dir(it).ok()).into_iter().flatten();
         let files = entries.flatten().map(|entry| entry.path());
         let mut names: Vec<Self> = files
-            .filter(|file| file.extension().is_some_and(|it| it == EXTENSION))
-            .filter_map(|file| Self::parse(file.file_stem()?).ok())
+            .filter_map(|file| {
+                let name = Self::parse(file.file_stem()?).ok()?;
+                (name.file().ok()? == file).then_some(name)
+            })
             .collect();
         names.sort();
         names

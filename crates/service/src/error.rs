@@ -391,7 +391,9 @@ pub enum ServiceError {
     )]
     AddressKnown,
     /// The invitation does not exist, was used or has expired.
-    #[error("the invitation code is unknown, used or expired; ask for a new one")]
+    #[error(
+        "the invitation code is unknown, used or expired; check that you copied all of it, or ask for a new one"
+    )]
     InvitationInvalid,
     /// The key is enrolled already.
     #[error("the key {thumbprint} is already enrolled; each program needs its own key")]

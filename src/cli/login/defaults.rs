@@ -117,17 +117,17 @@ impl Invocation<'_> {
         let from_login = |origin: String, login: Login| {
             let value = match id {
                 "server" => login.server.into(),
-                "key" => login.key.into_os_string(),
+                "key" => login.require_key()?.key.into_os_string(),
                 _ => path_beside(&login.key).into_os_string(),
             };
-            (format!("{origin} (--{id})"), value)
+            Ok::<_, String>((format!("{origin} (--{id})"), value))
         };
         let named = || {
             let Some(name) = name else { return Ok(None) };
             // A login that is being created can take its server from elsewhere, but never its key.
             let may_be_new = self.takes_new_key() || self.manages_login() && self.has("key");
             let login = if may_be_new { name.read()? } else { Some(name.require()?) };
-            Ok::<_, String>(login.map(|login| from_login(format!("the login {name}"), login)))
+            login.map(|login| from_login(format!("the login {name}"), login)).transpose()
         };
         if id == "trust" {
             // What a verifier trusts is always stated, so the default login does not supply it.
@@ -140,7 +140,9 @@ impl Invocation<'_> {
             return Ok(Some(found));
         }
         match named()?.or_else(from_variable) {
-            None => Ok(Login::read()?.map(|login| from_login("the saved login".to_owned(), login))),
+            None => Login::read()?
+                .map(|login| from_login("the saved login".to_owned(), login))
+                .transpose(),
             found => Ok(found),
         }
     }

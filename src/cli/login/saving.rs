@@ -47,28 +47,37 @@ pub(in crate::cli) fn unused_name(stem: &str) -> Option<LoginName> {
         .find(|name| !saved.contains(name))
 }
 
-/// Moves every login of the old key to the new one. `used` is the login that the command ran with.
-pub(in crate::cli) fn follow_rotation(
-    old: &Path,
+/// Moves every login that `has_old_key` to the new key. `used` is the login that the command ran with. Returns whether
+/// there was one.
+pub(in crate::cli) fn follow_key(
+    has_old_key: impl Fn(&Login) -> bool,
     new: &Path,
     used: Option<&LoginName>,
     output: &Output,
-) {
-    if let Ok(Some(saved)) = Login::read()
-        && saved.has_key(old)
-    {
-        save_default(&saved.server, new, output);
-    }
+) -> bool {
+    let default = Login::read().ok().flatten().filter(&has_old_key);
+    let mut moved = default.is_some_and(|saved| save_default(&saved.server, new, output));
     let used = used.cloned().or_else(|| LoginName::from_variable().ok().flatten());
     for name in LoginName::all().into_iter().chain(used) {
-        let Some(saved) = name.read().ok().flatten().filter(|it| it.has_key(old)) else { continue };
+        let Some(saved) = name.read().ok().flatten().filter(&has_old_key) else { continue };
         match name.replace(&saved.server, new) {
-            Ok(()) => output.line(format_args!("  The login {name} now uses the new key.")),
+            Ok(()) => {
+                output.line(format_args!("  The login {name} now uses the new key."));
+                moved = true;
+            }
             Err(failure) => {
                 output.caution(format_args!("the login {name} still has the old key: {failure}"));
             }
         }
     }
+    moved
+}
+
+/// For a key that was enrolled while the default login belongs to another.
+pub(in crate::cli) fn suggest_login(server: &str, key: &Path, output: &Output) {
+    let command = login_command(server, key);
+    output
+        .line(format_args!("  No login was saved for this key. To save one: {command} --as NAME"));
 }
 
 /// The command that saves a login for a key.

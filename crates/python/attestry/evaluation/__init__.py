@@ -1,5 +1,6 @@
-"""Scores an agent against the human deliverables of a release, with Inspect AI. See docs/command-line/scoring-an-agent.md.
+"""Scores an agent against the human deliverables of a release, with Inspect AI.
 
+See docs/command-line/scoring-an-agent.md.
 `task` has the Inspect task, `scorers` its scorers, and `runner.evaluate` runs it from Python.
 """
 

@@ -29,7 +29,7 @@ pub async fn newest_about(client: &Client, submission: Uuid) -> Result<Newest, F
         }
     }
     match newest.leaves().is_empty() {
-        true => Err(Failure::refused("this submission has no attestation")),
+        true => Err(Failure::refused("this submission has no attestation, or it was erased")),
         false => Ok(newest),
     }
 }
