@@ -18,6 +18,7 @@ from tools import (
     ANSWERS,
     NEW,
     OLD,
+    RELEASED,
     URL,
     VERSION,
     await_status,
@@ -39,6 +40,7 @@ MATTER = ("--matter", "A v. B", "--authority", "A letter.", "--yes")
 STATE = ("--state", "log.state")
 # The first release verifies consent from the contractors' answers, which releases no longer disclose.
 READS_FACTS = VERSION > 1
+SINCE_0_1_3 = RELEASED.name not in ("3f05c2b", "0cb4d98", "3922034")
 
 
 def create_release(version):
@@ -143,19 +145,25 @@ def recall_from_the_earlier_release(submission, amended):
         return not Path("earlier/submissions", submission).exists()
 
     until("the recall", is_recalled)
+    if SINCE_0_1_3:
+        delete_replaced_version(OLD, "earlier", amended)
     verify("earlier")
     assert in_python("result = attestry.verify_dir('earlier', 'admin.pem.log')")
 
-    # The current purge also takes a replaced version out of use, and deletes it after the next export.
     purged = by(NEW, "lab", "purge", "earlier-by-new")
     assert (purged["removed"], purged["cleared_anew"]) == ([submission], [amended]), purged
-    [release] = verify("earlier-by-new", code=1)["releases"]
+    delete_replaced_version(NEW, "earlier-by-new", amended)
+
+
+def delete_replaced_version(program, folder, amended):
+    """From 0.1.3 on, `purge` also takes a replaced version out of use, and deletes it after the next export."""
+    [release] = verify(folder, code=1)["releases"]
     # The first release's verifier expects a suspended member to stay in the list of tasks.
     expected = {("not-cleared", amended), *([] if READS_FACTS else [("file-changed", "tasks.jsonl")])}
     assert {(it["code"], it["submission"] or it["path"]) for it in release["findings"]} == expected, release
-    by(NEW, "lab", "release", "export", "pilot", "0", "earlier-by-new", code=1)
-    assert by(NEW, "lab", "purge", "earlier-by-new")["removed"] == [amended]
-    verify("earlier-by-new")
+    by(program, "lab", "release", "export", "pilot", "0", folder, code=1)
+    assert by(program, "lab", "purge", folder)["removed"] == [amended]
+    verify(folder)
 
 
 def erase(submission, owner):
@@ -188,6 +196,25 @@ def verify_certificate(case):
     verify("erasure.pdf")
 
 
+def answer_the_claimant(case, erased):
+    """The certificate, response package and status proof, each written by both programs."""
+    for number, program in enumerate((OLD, NEW)):
+        by(program, "lena", "case", "certificate", case, "--out", f"{number}.pdf")
+        by(program, "lena", "export", "--case", case, "--for", "claimant", "--out", f"response-{number}.zip")
+        by(program, "lena", "status", erased, "--proof", f"status-{number}.cose")
+        verify(f"{number}.pdf")
+        verify(f"response-{number}.zip")
+        assert [it["status"] for it in verify(f"status-{number}.cose")["status_proofs"]] == ["erased"]
+    assert by(OLD, "lena", "case", "exposure", case) == by(NEW, "lena", "case", "exposure", case)
+
+
+def share_a_login():
+    for saving, using in ((OLD, NEW), (NEW, OLD)):
+        by(saving, "lena", "login")
+        assert run(using, "case", "list")["cases"]
+        run(saving, "logout")
+
+
 def export_packs(submissions, flagged):
     combined = [["--release", "1"], submissions[:2]] if VERSION > 1 else []
     for number, subject in enumerate([[flagged], *([it] for it in submissions), *combined]):
@@ -212,6 +239,9 @@ def work_side_by_side(creator, first, second):
     case = erase(anonymized, "carl")
     if VERSION > 1:
         verify_certificate(case)
+    if SINCE_0_1_3:
+        answer_the_claimant(case, anonymized)
+        share_a_login()
     by(NEW, "lena", "hold", "place", "--program", "pilot", "--submission", first, "--preserve-only", *MATTER)
     export_packs([first, second, anonymized, withdrawn], flagged)
     compare_round_trips()
