@@ -264,16 +264,26 @@ impl<'a> Answer<'a> {
             Status::Cleared => output.good(format_args!("{file}: {status}")),
             _ => output.line(format_args!("{} {file}: {status}", output.paint("✗", 31))),
         }
-        for Match { program, version, purpose, entry, path, proof, findings, .. } in &self.matches {
+        for Match { status, program, version, purpose, entry, path, proof, findings, .. } in
+            &self.matches
+        {
             output.line(format_args!(
                 "  in {program} {version}, released for {purpose} in log entry {entry}"
             ));
-            output.line(format_args!("    as {}", path.display()));
+            output.line(format_args!("    listed as {}: {}", path.display(), status.words()));
+            if *status == Status::Suspended && findings.is_empty() {
+                output.line(format_args!("    {}", Disposition::Suspended.instruction()));
+            }
             findings.iter().for_each(|finding| output.line(format_args!("    {}", finding.reason)));
             if let Some(proof) = proof {
                 let [proof, trust, file] = [proof, trust, self.file].map(shell_word);
+                let limit = if *status == Status::Cleared {
+                    ""
+                } else {
+                    " that it was released, not of its status"
+                };
                 output.line(format_args!(
-                    "    proof: attestry verify {proof} --trust {trust} --released {file}"
+                    "    proof{limit}: attestry verify {proof} --trust {trust} --released {file}"
                 ));
             }
         }

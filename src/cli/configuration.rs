@@ -91,6 +91,7 @@ fn applicable(program: Command, arguments: &[OsString]) -> Result<Vec<Setting>, 
     {
         (command, given) = (subcommand, inner);
     }
+    super::output_files::refuse_keys(command, given)?;
     if !command.get_arguments().any(|option| option.get_long() == Some(CONFIG)) {
         return defaults::settings(command, given);
     }

@@ -6,7 +6,7 @@ use attestry_client::Client;
 use attestry_platform::{
     clock::{Clock as _, SystemClock},
     entropy::{OsEntropy, random_bytes},
-    keys::{Signer as _, file},
+    keys::Signer as _,
 };
 use attestry_proof::{
     cose::Subject,
@@ -53,11 +53,11 @@ pub fn rotate(
     output: &Output,
 ) -> Result<ExitCode, Failure> {
     let new = read_next(&arguments.to, arguments.new_passphrase_file.as_deref())?;
-    let answer = block_on(async {
+    let (old, answer) = block_on(async {
         let client = arguments.caller.connect().await?;
         let answer = client.rotate(&new, &arguments.reason).await?;
         client.pin()?.write_beside(&arguments.to, client.base())?;
-        Ok(answer)
+        Ok((client.signer()?.public_key().thumbprint(), answer))
     })?;
     output.good(format_args!(
         "rotated to {} at entry {}; the old key can no longer sign",
@@ -65,7 +65,7 @@ pub fn rotate(
     ));
     output.line(format_args!("  sign with {} from now on", arguments.to.display()));
     saving::follow_key(
-        |saved| saved.has_key(arguments.caller.key_file()),
+        |saved| saving::holds_key(saved, old, Some(arguments.caller.key_file())),
         &arguments.to,
         login,
         output,
@@ -192,8 +192,7 @@ pub fn replace(
 ) -> Result<ExitCode, Failure> {
     let lost = thumbprint(&arguments.lost)?;
     // A stolen key's file is still there.
-    let has_lost_key =
-        |saved: &Login| file::read(&saved.key).is_ok_and(|it| it.public_key().thumbprint() == lost);
+    let has_lost_key = |saved: &Login| saving::holds_key(saved, lost, None);
     if let Some(name) = login
         && !name.read().is_ok_and(|saved| saved.as_ref().is_some_and(has_lost_key))
     {

@@ -34,6 +34,7 @@ mod new_file;
 mod office;
 mod organization;
 mod originals;
+mod output_files;
 mod passphrase;
 pub mod pin;
 mod policy;

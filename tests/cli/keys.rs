@@ -167,3 +167,38 @@ fn a_key_is_protected_by_a_passphrase_from_a_file() {
     let der = foreign(Path::new("openssl"), &pkey);
     assert_eq!(String::from_utf8(opened).unwrap().trim(), hex::encode(der));
 }
+
+#[test]
+fn no_output_file_replaces_a_key() {
+    let scene = Scene::new();
+    let (id, url, fingerprint) =
+        (scene.submission_of("me"), scene.url(), scene.service.fingerprint());
+    let (work, receipts, trust) = (scene.at("request"), scene.at("me"), scene.at("me.pem.log"));
+    let (admin, me) = (scene.key("admin"), scene.key("me"));
+    let (as_admin, as_me) = (["--server", &url, "--key", &admin], ["--server", &url, "--key", &me]);
+    let commands = [
+        [&["service-account", "create", "acme"], &as_admin[..], &["--token-file"]].concat(),
+        vec!["trust", &url, "--fingerprint", &fingerprint, "--out"],
+        vec!["scrub", &work, "--html"],
+        vec!["scrub", &work, "--report"],
+        [&["custody", &id], &as_me[..], &["--csv"]].concat(),
+        [&["sync"], &as_me[..], &["--state"]].concat(),
+        vec!["verify", &receipts, "--trust", &trust, "--junit"],
+    ];
+    let plain = fs::read_to_string(&me).unwrap();
+    let from_windows = format!("\u{feff}\r\n{}", plain.replace('\n', "\r\n"));
+    let key = scene.at("other.pem");
+    for content in [&plain, &from_windows, &plain.replace("PRIVATE", "ENCRYPTED PRIVATE")] {
+        fs::write(&key, content).unwrap();
+        for command in &commands {
+            attestry(&[&command[..], &[&key]].concat()).exits(USAGE).says("never overwritten");
+            assert_eq!(fs::read_to_string(&key).unwrap(), *content, "{command:?}");
+        }
+    }
+    let accounts = scene.run("admin", &["service-account", "list"]).exits(DONE);
+    assert!(!accounts.stdout.contains("acme"), "{accounts:?}");
+
+    // A file that only quotes a key is replaced as before.
+    fs::write(&key, format!("kind,value\nsecret,{plain}")).unwrap();
+    attestry(&[&commands[1][..], &[&key]].concat()).exits(DONE);
+}

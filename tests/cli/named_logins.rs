@@ -157,7 +157,9 @@ fn a_new_key_can_have_a_passphrase_and_its_logins_follow_a_rotation() {
     let key = enrolled["file"].as_str().unwrap();
     assert!(fs::read_to_string(key).unwrap().contains("ENCRYPTED PRIVATE KEY"));
     let other = enroll(&scene.invite(&["contractor"]), &["--as", "cara"]);
-    for name in ["work", &elsewhere] {
+    let copy = scene.key("copy");
+    fs::copy(key, &copy).unwrap();
+    for (name, key) in [("work", copy.as_str()), (&elsewhere, key)] {
         let login = ["login", "--as", name, "--server", &scene.url(), "--key", key];
         attestry(&[&login[..], &unlock].concat()).exits(DONE);
     }

@@ -76,14 +76,14 @@ pub fn prepare(url: &str, data: &Path, out_dir: &Path) -> Result<(), Failure> {
     write_once(&data.join("try/memo.docx"), || read(&out_dir.join(MEMO)))?;
     write_once(&data.join("try/answers.toml"), || {
         let example = read(&out_dir.join("samples/answers.example.toml"))?;
-        Ok(accepting_hidden_content(&String::from_utf8_lossy(&example)).into_bytes())
+        Ok(fitting_any_file(&String::from_utf8_lossy(&example)).into_bytes())
     })?;
     write_once(&data.join("try/request.txt"), || Ok(REQUEST.into()))
 }
 
-/// The example answers say that the files have no comments, properties or links. A visitor's file may have any of them.
+/// The example answers claim redactions, and that no comments, properties or links remain. A visitor's file may have any.
 /// Only covered text stays ruled out, because accepting it would keep the work from being cleared.
-fn accepting_hidden_content(answers: &str) -> String {
+fn fitting_any_file(answers: &str) -> String {
     let mut table = "";
     let mut lines = Vec::new();
     for line in answers.lines() {
@@ -96,6 +96,7 @@ fn accepting_hidden_content(answers: &str) -> String {
             {
                 format!("{channel} = \"accepted\"\n")
             }
+            Some(("  { category", _)) if table == "[redaction-check]" => continue,
             _ => format!("{line}\n"),
         });
     }

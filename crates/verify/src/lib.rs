@@ -29,6 +29,8 @@ mod identity;
 mod input;
 mod issuers;
 mod junit;
+#[doc(hidden)]
+pub mod key_guard;
 mod keys;
 #[doc(hidden)]
 pub mod monitor;

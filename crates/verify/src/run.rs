@@ -115,6 +115,10 @@ fn run_between_writes(
     progress: &Progress,
     replay: &(dyn Fn(&mut PackReport) + Sync),
 ) -> Result<Report, InputError> {
+    for path in arguments.junit.iter().chain(&arguments.cache) {
+        crate::key_guard::refuse_key_file(path)
+            .map_err(|source| InputError::Write { path: path.clone(), source })?;
+    }
     let directories: Vec<&PathBuf> = arguments.paths.iter().filter(|path| path.is_dir()).collect();
     loop {
         let settled = directories.iter().map(|path| {

@@ -1,7 +1,12 @@
 //! Keeps the saved logins in step with the commands that enroll or change a key.
 
-use std::path::Path;
+use std::{fs, path::Path};
 
+use attestry_platform::keys::{
+    Signer as _,
+    file::{self, KeyFileError},
+};
+use attestry_proof::key::Thumbprint;
 use attestry_sdk::{login::Login, named_login::LoginName};
 use attestry_terminal::{capture, shell_word};
 
@@ -45,6 +50,17 @@ pub(in crate::cli) fn unused_name(stem: &str) -> Option<LoginName> {
         .chain(numbered)
         .filter_map(|text| valid(&text))
         .find(|name| !saved.contains(name))
+}
+
+/// Whether a login's file holds this key. A copy that has a passphrase is recognized only if it equals `file`.
+pub(in crate::cli) fn holds_key(saved: &Login, id: Thumbprint, file: Option<&Path>) -> bool {
+    match file::read(&saved.key) {
+        Ok(signer) => signer.public_key().thumbprint() == id,
+        Err(KeyFileError::Protected { .. }) => file
+            .and_then(|it| fs::read(it).ok())
+            .is_some_and(|bytes| fs::read(&saved.key).is_ok_and(|it| it == bytes)),
+        Err(_) => false,
+    }
 }
 
 /// Moves every login that `has_old_key` to the new key. `used` is the login that the command ran with. Returns whether

@@ -92,15 +92,21 @@ impl<'a> Resumed<'a> {
         let since = self.events.iter().skip_while(|event| !own.contains(&event.leaf_hash));
         let (id, out) = (self.signed.id, self.job.submission.out.display());
         for event in since.filter(|event| !own.contains(&event.leaf_hash)) {
-            let happened = match event.kind.as_deref().and_then(StatementKind::parse) {
+            let kind = event.kind.as_deref().and_then(StatementKind::parse);
+            let happened = match kind {
                 Some(StatementKind::Withdrawal) => "consent was withdrawn",
                 Some(StatementKind::Review) if self.job.amends.is_some() => "it was reviewed",
                 Some(kind) if kind.is_contractor() => "it was amended",
                 _ => continue,
             };
+            let can = if kind == Some(StatementKind::Withdrawal) {
+                "Unless you withdrew the whole submission, you can"
+            } else {
+                "You can"
+            };
             return Err(Failure::refused(format!(
                 "{out} contains submission {id} as signed earlier, and since then {happened} \
-                 (entry {}). Nothing was signed or sent. To amend it, use --amend {id} with \
+                 (entry {}). Nothing was signed or sent. {can} amend it with --amend {id} and \
                  another --out; for a separate submission, just use another --out",
                 event.index
             )));
