@@ -80,7 +80,12 @@ static POLICIES: LazyLock<Arc<Policies>> =
 
 impl Bench {
     async fn open(workshop: &Workshop) -> Self {
+        Self::open_as(workshop, false).await
+    }
+
+    async fn open_as(workshop: &Workshop, is_minimal: bool) -> Self {
         let (Parts { ledger, guard, receipt, note }, open) = Parts::prepare(workshop).await;
+        ledger.is_minimal.store(is_minimal, std::sync::atomic::Ordering::SeqCst);
         let policies = Arc::clone(&POLICIES);
         let first = genesis(&open.signers, ORIGIN, policies.files(), SystemClock.now()).unwrap();
         let log = open.run(|| first).await.unwrap();
@@ -238,6 +243,19 @@ async fn a_ledger_that_fails_loses_nothing() {
         (LedgerFault::SilentAfterCommit, Then::Stops),
     ] {
         survive(&format!("{fault:?}"), |bench| bench.ledger.fail_next(fault), then).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_ledger_without_the_later_stores_still_logs_statements() {
+    for is_minimal in [false, true] {
+        let (workshop, mut client) = new_log().await;
+        let bench = Bench::open_as(&workshop, is_minimal).await;
+        assert_eq!(bench.service.ledger().confidential().is_none(), is_minimal);
+        assert_eq!(client.send(&bench.service, client.fresh(AT_ONCE)).await.len(), 0);
+        client.require_kept(&bench.service).await;
+        bench.close().await;
+        workshop.require_clean().await;
     }
 }
 

@@ -59,6 +59,8 @@ pub struct FaultyLedger<L> {
     faults: Mutex<VecDeque<LedgerFault>>,
     silent: AtomicBool,
     outage: AtomicU8,
+    /// Set for a ledger as the first release let others write it, without the stores that were added since.
+    pub is_minimal: AtomicBool,
 }
 
 fn broken() -> StoreError {
@@ -76,6 +78,7 @@ impl<L: Ledger> FaultyLedger<L> {
             faults: Mutex::default(),
             silent: AtomicBool::new(false),
             outage: AtomicU8::new(0),
+            is_minimal: AtomicBool::new(false),
         }
     }
 
@@ -86,6 +89,10 @@ impl<L: Ledger> FaultyLedger<L> {
 
     pub fn inner(&self) -> &L {
         &self.inner
+    }
+
+    fn later_stores(&self) -> Option<&L> {
+        (!self.is_minimal.load(Ordering::SeqCst)).then_some(&self.inner)
     }
 
     async fn append(
@@ -137,6 +144,50 @@ impl<L: Ledger> Ledger for FaultyLedger<L> {
         candidates: &'a [Candidate],
     ) -> BoxFuture<'a, Result<Appended, AppendError>> {
         self.append(batch, at_ms, candidates).boxed()
+    }
+
+    fn notices(&self) -> Option<&dyn attestry_store::releases::notices::Notices> {
+        self.later_stores()?.notices()
+    }
+
+    fn confidential(&self) -> Option<&dyn attestry_store::confidential::Confidential> {
+        self.later_stores()?.confidential()
+    }
+
+    fn directory(&self) -> Option<&dyn attestry_store::identity::directory::Directory> {
+        self.later_stores()?.directory()
+    }
+
+    fn portal(&self) -> Option<&dyn attestry_store::portal::Portal> {
+        self.later_stores()?.portal()
+    }
+
+    fn sign_ins(&self) -> Option<&dyn attestry_store::identity::sign_ins::SignIns> {
+        self.later_stores()?.sign_ins()
+    }
+
+    fn file_notes(&self) -> Option<&dyn attestry_store::clearance::notes::FileNotes> {
+        self.later_stores()?.file_notes()
+    }
+
+    fn claims_of_reviewers(&self) -> Option<&dyn attestry_store::clearance::claims::ReviewClaims> {
+        self.later_stores()?.claims_of_reviewers()
+    }
+
+    fn accounts(&self) -> Option<&dyn attestry_store::identity::accounts::Accounts> {
+        self.later_stores()?.accounts()
+    }
+
+    fn usage(&self) -> Option<&dyn attestry_store::usage::Usage> {
+        self.later_stores()?.usage()
+    }
+
+    fn formats(&self) -> Option<&dyn attestry_store::format::Formats> {
+        self.later_stores()?.formats()
+    }
+
+    fn governance(&self) -> Option<&dyn attestry_store::identity::governance::Governance> {
+        self.later_stores()?.governance()
     }
 
     fn legal(&self) -> &dyn Legal {
