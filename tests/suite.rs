@@ -4,6 +4,7 @@
 #![forbid(unsafe_code)]
 // What a test prints is shown when it fails, and says which case it was.
 #![allow(clippy::unwrap_used, clippy::print_stdout)]
+#![allow(clippy::disallowed_fields, reason = "tests check the flags without the rules")]
 
 mod api;
 mod cli;

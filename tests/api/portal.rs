@@ -6,6 +6,7 @@ use attestry_proof::{
     payload::{
         fields::KeyId,
         hold::{HeldByQuery, HoldScope},
+        withdrawal::{Purpose, Scope},
     },
 };
 use attestry_service::kernel::quotas::Quotas;
@@ -118,6 +119,23 @@ async fn signed(server: &Server, owner: &Member, id: Uuid) -> Work {
 async fn is_stored(server: &Server, id: Uuid, file: &[u8]) -> bool {
     let draft = server.service.ledger().portal().unwrap().portal_draft(id).await.unwrap().unwrap();
     !server.service.vault().stored(draft.vault_id, &[Hash::of(file)]).await.unwrap().is_empty()
+}
+
+#[tokio::test]
+async fn a_portal_hears_of_the_last_purpose_that_is_withdrawn_as_the_contractor_does() {
+    let scene = Scene::new().await;
+    let (server, owner) = (&scene.server, &scene.owner);
+    let portal = Portal::with(server, "acme", json!({ "scopes": ["create", "read"] })).await;
+    let id = portal.prepare("job", OWNER).await;
+    signed(server, owner, id).await;
+    scene.withdraw_for(id, Scope::Purposes(vec![Purpose::Training])).await;
+    assert_eq!(portal.reported().await, ["job draft.submitted"]);
+    scene
+        .withdraw_for(id, Scope::Purposes(vec![Purpose::Evaluation, Purpose::Redistribution]))
+        .await;
+    let shown = server.get(format!("/api/v1/submissions/{id}")).by(owner).send().await;
+    assert_eq!(shown.status(200).json()["status"], "withdrawn");
+    assert_eq!(portal.reported().await, ["job draft.submitted", "job draft.withdrawn"]);
 }
 
 #[tokio::test]

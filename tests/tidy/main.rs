@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 mod dependencies;
+mod domains;
 mod licenses;
 mod links;
 mod schemas;

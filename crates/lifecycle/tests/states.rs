@@ -1,11 +1,15 @@
 //! Visits every state of one submission with two versions, two releases, two purposes, both kinds of hold and one case.
 
+#![allow(clippy::disallowed_fields, reason = "the rules are checked against the facts")]
+
 use std::{
     collections::{BTreeMap, BTreeSet, HashSet},
     fmt::Write as _,
 };
 
-use attestry_lifecycle::{Facts, Released, Restriction, Status, Version, recalls, restriction};
+use attestry_lifecycle::{
+    Facts, Lifecycle, Obstacle, Released, Restriction, Status, Version, recalls, restriction,
+};
 use attestry_proof::payload::{recall::Disposition, withdrawal::Purpose};
 use attestry_vocabulary::{State, Verdict};
 
@@ -227,6 +231,44 @@ fn a_search_by_status_finds_whatever_is_shown_with_it() {
             (facts.is_withdrawn || facts.has_no_purpose) && !facts.is_ordered
         );
     }
+}
+
+#[test]
+fn what_may_happen_agrees_with_the_status_that_is_shown() {
+    for facts in reachable().iter().map(World::facts) {
+        let (rules, status) = (Lifecycle::new(facts), facts.status());
+        let is_gone = [Status::Is(State::Erased), Status::Erasing].contains(&status);
+        assert_eq!(rules.has_content(), !is_gone, "{facts:?}");
+        assert_eq!(rules.is_erasing(), status == Status::Erasing, "{facts:?}");
+        assert_eq!(rules.is_final(), is_gone || facts.is_withdrawn, "{facts:?}");
+        let is_restricted = facts.has(Status::Held) || facts.has(Status::Is(State::Quarantined));
+        assert!(is_gone || rules.files_locked() == is_restricted, "{facts:?}");
+        assert_eq!(rules.may_be_cleared(), !rules.is_final() && !is_restricted, "{facts:?}");
+        let expected = match facts.state() {
+            State::Erased => Some(Obstacle::Erased),
+            _ if facts.is_withdrawn => Some(Obstacle::Withdrawn),
+            State::Quarantined => Some(Obstacle::Quarantined),
+            _ => None,
+        };
+        assert_eq!(rules.obstacle_to_change(), expected, "{facts:?}");
+    }
+}
+
+#[test]
+fn the_stored_facts_answer_rightly_or_not_at_all() {
+    let mut unanswered = 0;
+    for facts in reachable().iter().map(World::facts) {
+        for status in Status::all() {
+            match Lifecycle::new(facts).has(status) {
+                Some(answer) => assert_eq!(answer, facts.has(status), "{status:?} of {facts:?}"),
+                None => {
+                    assert_eq!(status, Status::Is(State::Withdrawn));
+                    unanswered += 1;
+                }
+            }
+        }
+    }
+    assert!(unanswered > 0);
 }
 
 /// `tests/run --update text` rewrites it.

@@ -3,6 +3,7 @@
 //! SQL lives here and nowhere else.
 
 #![forbid(unsafe_code)]
+#![allow(clippy::disallowed_fields, reason = "the flags are stored here")]
 
 pub mod audit;
 pub mod clearance;

@@ -1,6 +1,6 @@
 //! Rows of the ledger, as domain values.
 
-use attestry_lifecycle::Facts;
+use attestry_lifecycle::{Facts, Lifecycle};
 pub use attestry_proof::payload::key_event::MemberRole as Role;
 use attestry_proof::{
     hash::Hash,
@@ -135,17 +135,16 @@ impl SubmissionRecord {
         self.review.filter(|review| Some(review.index) > self.last_attested)
     }
 
-    /// What its status is decided from, except for the consent to single purposes, which only its statements have.
+    /// Answers what may happen to it.
     #[doc(hidden)]
     #[must_use]
-    pub fn facts(&self) -> Facts {
+    pub fn lifecycle(&self) -> Lifecycle {
         let verdict = |it: Review| if it.accepted { Verdict::Accepted } else { Verdict::SentBack };
-        Facts {
+        Lifecycle::new(Facts {
             is_complete: self.attested.is_complete(),
             review: self.current_review().map(verdict),
             is_cleared: !self.cleared.is_empty(),
             is_withdrawn: self.withdrawn,
-            has_no_purpose: false,
             // Other work gets its first status after an attestation or with its withdrawal.
             is_lost: self.attested.bits() == 0
                 && self.published.is_some()
@@ -155,19 +154,20 @@ impl SubmissionRecord {
             is_quarantined: self.quarantined,
             is_ordered: self.ordered,
             is_erased: self.erased,
-        }
+            ..Facts::default()
+        })
     }
 
     /// Where it stands, derived from the statements about it.
     #[must_use]
     pub fn state(&self) -> State {
-        self.facts().state()
+        self.lifecycle().state()
     }
 
-    /// The word that is to be published, if it is not the one that was.
+    /// The public status, if it changed since it was last logged.
     #[must_use]
     pub fn due_word(&self) -> Option<PublicWord> {
-        let status = self.facts().public_status(self.published.is_some())?;
+        let status = self.lifecycle().public_status(self.published.is_some())?;
         let is_cleared = status == SubmissionStatus::Cleared;
         let purposes = if is_cleared { self.cleared } else { PurposeSet::default() };
         Some(PublicWord { status, purposes }).filter(|word| Some(*word) != self.published)

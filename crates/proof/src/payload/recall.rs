@@ -43,7 +43,7 @@ impl Disposition {
     ) -> Option<Self> {
         let is_recalled = match recall {
             Some(recall) => recall.iter().any(|it| it.purpose == purpose && judged_at < it.before),
-            None => matches!(status, SubmissionStatus::Withdrawn | SubmissionStatus::Erased),
+            None => status.is_final(),
         };
         match is_recalled {
             true => Some(Self::Recalled),

@@ -43,6 +43,15 @@ words! {
     }
 }
 
+impl SubmissionStatus {
+    /// Whether work with this status can never be cleared again.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn is_final(self) -> bool {
+        matches!(self, Self::Withdrawn | Self::Erased)
+    }
+}
+
 impl PublicBody for Status {
     const KIND: StatementKind = StatementKind::Status;
 

@@ -12,7 +12,7 @@ use std::{
 
 use attestry_proof::{
     cose::statement::MAX_STATEMENT_BYTES,
-    payload::{Payload, status::SubmissionStatus, withdrawal::Purpose},
+    payload::{Payload, withdrawal::Purpose},
     size::LeafIndex,
 };
 use attestry_verify::release::{STATEMENTS, SUBMISSIONS, read_whole, taken_along_at};
@@ -34,7 +34,7 @@ pub(super) fn finally_recalled(directory: &Path) -> io::Result<BTreeSet<Uuid>> {
         if path.to_string_lossy().ends_with(STATUS_SUFFIX)
             && let Some(Payload::Status(said)) =
                 read_whole(&path, MAX_STATEMENT_BYTES).ok().and_then(|it| payload(&it))
-            && matches!(said.body().status, SubmissionStatus::Withdrawn | SubmissionStatus::Erased)
+            && said.body().status.is_final()
         {
             recalled.insert(said.body().subject.0);
         }
@@ -89,7 +89,6 @@ fn payload(statement: &[u8]) -> Option<Payload> {
 fn temporary_status_subject(word: &[u8], purpose: Option<Purpose>) -> Option<Uuid> {
     let Payload::Status(said) = payload(word)? else { return None };
     let said = said.body();
-    let is_final = matches!(said.status, SubmissionStatus::Withdrawn | SubmissionStatus::Erased);
     let is_cleared = purpose.is_some_and(|purpose| said.purposes.contains(&purpose));
-    (!is_final && !is_cleared).then_some(said.subject.0)
+    (!said.status.is_final() && !is_cleared).then_some(said.subject.0)
 }

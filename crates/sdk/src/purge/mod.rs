@@ -19,10 +19,7 @@ use std::{collections::HashSet, io, path::PathBuf};
 
 use attestry_client::{Client, failure::Failure};
 use attestry_platform::keys::file::create_private_directory;
-use attestry_proof::{
-    cose::{Subject, statement::MAX_STATEMENT_BYTES},
-    payload::status::SubmissionStatus,
-};
+use attestry_proof::cose::{Subject, statement::MAX_STATEMENT_BYTES};
 use attestry_verify::{
     Arguments as Verification,
     follow::Follower,
@@ -289,9 +286,7 @@ async fn delete_and_confirm(
 
 /// Whether a submission is withdrawn or erased.
 fn is_final(known: &Follower, id: Uuid) -> bool {
-    known.words().get(&id).is_some_and(|it| {
-        matches!(it.status, SubmissionStatus::Withdrawn | SubmissionStatus::Erased)
-    })
+    known.words().get(&id).is_some_and(|it| it.status.is_final())
 }
 
 fn recalls(folder: &ReleaseFolder, known: &Follower, recalled: &[Uuid]) -> Recalls {

@@ -229,7 +229,7 @@ impl AuditService {
         let acting = self.kernel.as_case_officer(caller, &record).await?;
         let mut reader = Reader::of(self, &acting, &record);
         // What may not be read may not be read in lines either.
-        if record.state() != State::Erased && (record.quarantined || record.held) {
+        if record.lifecycle().has_content() && record.lifecycle().files_locked() {
             reader.sealed =
                 match self.kernel.submission_for(caller, Action::ReadContent, submission).await {
                     Err(ServiceError::Forbidden(_)) => false,

@@ -120,7 +120,7 @@ impl ClearanceService {
             return Ok(());
         }
         let is_pending = |it: SubmissionRecord| {
-            it.attested.is_complete() && !it.withdrawn && !it.ordered && it.scan < it.last_attested
+            it.attested.is_complete() && !it.lifecycle().is_final() && it.scan < it.last_attested
         };
         let end = Instant::now() + SCAN_WAIT_MAX;
         while Instant::now() < end

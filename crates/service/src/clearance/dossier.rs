@@ -63,7 +63,7 @@ impl ClearanceService {
                 current: about_current_files(about, told)
                     && text_stands(policies, told, &used)
                     && !self.lists_erased_file(record, about, told).await?,
-                withdrawn: record.withdrawn,
+                withdrawn: record.lifecycle().is_withdrawn(),
                 key_valid: self.key_was_valid(told.issuer, told.index).await?,
                 purposes,
                 refusals: refusals(told),
@@ -80,11 +80,15 @@ impl ClearanceService {
             clearance_policy: program.clearance_policy.clone(),
             allowed_risk: program.allowed_risk,
             attestations,
-            withdrawn: record.withdrawn,
+            withdrawn: record.lifecycle().is_withdrawn(),
             scan: about.scan_fact(),
             review,
             // Holds that only preserve do not count.
-            holds: Some(if record.held { matters.holds.max(1) } else { 0 }),
+            holds: Some(if record.lifecycle().is_suspended_by_hold() {
+                matters.holds.max(1)
+            } else {
+                0
+            }),
             open_cases: Some(matters.open_cases),
         })
     }

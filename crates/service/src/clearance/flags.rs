@@ -196,7 +196,8 @@ impl ClearanceService {
         let refusal = about.last_refusal().filter(|_| is_refused).unwrap_or_default();
         let mut refused_by: Vec<(String, String)> =
             refusal.iter().map(|id| (id.as_str().to_owned(), says(id.as_str()))).collect();
-        if !record.withdrawn && Box::pin(self.is_excluded(&record, &about)).await? {
+        if !record.lifecycle().is_withdrawn() && Box::pin(self.is_excluded(&record, &about)).await?
+        {
             // The last refusal may be out of date, because no grant is logged after it.
             refused_by = vec![(EXCLUSION_RULE.to_owned(), EXCLUSION_REASON.to_owned())];
         }

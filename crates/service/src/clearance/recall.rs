@@ -63,7 +63,7 @@ impl ClearanceService {
         }
         let found = self.kernel.ledger.legal().matters_on(submission).await?;
         let released = self.released_now(record, &released).await?;
-        let recall = attestry_lifecycle::recalls(record.facts(), found.holds > 0, &released);
+        let recall = record.lifecycle().recalls(found.holds > 0, &released);
         let published = self.status_before(submission, LeafIndex(u64::MAX)).await?;
         // The status itself differs where it stood in for a recorded one, until the format version was raised.
         let is_stand_in = published
@@ -86,15 +86,15 @@ impl ClearanceService {
         released: &[ReleasedFor],
     ) -> Result<Vec<Released>, ServiceError> {
         // Such work is recalled whatever its statements say, and they may be gone already.
-        let is_gone = record.withdrawn || record.ordered || record.erased;
+        let is_gone = record.lifecycle().is_final();
         let is_all_cleared = released.iter().all(|it| record.cleared.contains(it.purpose));
         let consented = match is_all_cleared || is_gone {
             true => None,
             false => {
                 let about = self.kernel.statements_about(record.id).await?;
                 // The case of a request for erasure asks every recipient to delete, whichever purposes were withdrawn.
-                let is_requested =
-                    record.quarantined && about.erasure_requested > record.last_attested;
+                let is_requested = record.lifecycle().is_quarantined()
+                    && about.erasure_requested > record.last_attested;
                 Some(if is_requested { PurposeSet::default() } else { about.consented() })
             }
         };
@@ -149,7 +149,7 @@ impl ClearanceService {
             return Ok(published);
         };
         let record = self.kernel.ledger.submission(submission).await?;
-        let Some(record) = record.filter(|it| !it.withdrawn && !it.ordered) else {
+        let Some(record) = record.filter(|it| !it.lifecycle().is_final()) else {
             return Ok(published);
         };
         let is_spared = store.is_spared((submission, release.id)).await?

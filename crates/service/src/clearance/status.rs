@@ -65,8 +65,7 @@ impl ClearanceService {
             self.kernel.ledger.people().submissions_undecided(u32::MAX).await?.chunks(PAGE as usize)
         {
             let mut records = self.kernel.records_of(page).await?;
-            records
-                .retain(|it| it.program == program && !it.held && !it.quarantined && !it.withdrawn);
+            records.retain(|it| it.program == program && it.lifecycle().may_be_cleared());
             if !records.is_empty() && started.elapsed() > PENDING_WAIT_MAX {
                 return Err(ServiceError::Busy);
             }

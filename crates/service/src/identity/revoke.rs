@@ -75,7 +75,7 @@ impl IdentityService {
         let work = ledger.submissions_of(record.key.thumbprint(), all, u32::MAX).await?;
         let reason = if !work.is_empty() && self.kernel.restrictions.is_suspended(record) {
             "this key is already suspended, and its holder needs it to withdraw their work; leave it as it is"
-        } else if work.iter().any(|it| !it.withdrawn && !it.ordered)
+        } else if work.iter().any(|it| !it.lifecycle().is_final())
             && self.is_holder_erased(record).await?
         {
             "this key's holder needs it to withdraw their work, and it could not be replaced, because their identity \

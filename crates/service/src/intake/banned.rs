@@ -8,7 +8,7 @@ use attestry_vault::SubmissionKey;
 use uuid::Uuid;
 
 use super::IntakeService;
-use crate::{ServiceError, kernel::own_ids::own_id};
+use crate::{ServiceError, kernel::own_ids::REFUSED_FILES};
 
 impl IntakeService {
     /// Keyed, so that nobody tests guesses without the key: of files wherever they are, or in one
@@ -79,9 +79,6 @@ impl IntakeService {
         self.kernel.ledger.legal().duplicates()
     }
 }
-
-/// Whose key fingerprints of erased files are made with: that of an id nobody has.
-pub(crate) const REFUSED_FILES: Uuid = own_id(*b"attestry-refused");
 
 /// Fingerprint of a file within one submission.
 pub(crate) fn fingerprint_here(key: &SubmissionKey, submission: Uuid, file: &Hash) -> Hash {

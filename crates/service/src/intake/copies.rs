@@ -85,7 +85,7 @@ impl IntakeService {
         let Some(store) = self.duplicates() else { return Ok(Vec::new()) };
         // No submission has an ID of the service's own, so none is left out.
         for (submission, _) in
-            self.holders(super::banned::REFUSED_FILES, &[sha256], u32::MAX).await?
+            self.holders(crate::kernel::own_ids::REFUSED_FILES, &[sha256], u32::MAX).await?
         {
             let (flag, since) = (Flag::ErasedContent, LeafIndex(0));
             flags.push(FlaggedFile { submission, sha256, flag, other: None, since });

@@ -1,6 +1,7 @@
 //! Submissions that are being prepared: files and payloads without a statement yet. A key may have a
 //! number of them, and those that nobody goes on with are deleted.
 
+use attestry_lifecycle::Obstacle;
 use attestry_proof::hash::Hash;
 use attestry_store::ledger::{DraftOutcome, KeyRecord};
 use attestry_vault::UploadError;
@@ -19,7 +20,7 @@ use crate::{
 };
 
 /// Submissions without statement that one key may have, by default.
-pub const DRAFTS_MAX: u32 = 64;
+pub const DRAFTS_MAX: u32 = crate::kernel::quotas::DRAFTS_DEFAULT;
 /// How long a submission without statement, or an upload that does not move, is kept.
 pub const ABANDONED_AFTER_S: i64 = 7 * 24 * 3600;
 /// How exactly it is known when a draft was last worked on.
@@ -96,10 +97,10 @@ impl IntakeService {
             } else if !record.attested.is_complete() {
                 self.require_addressee(caller, submission).await?;
             }
-            return match (record.ordered, record.withdrawn) {
-                (true, _) => Err(ServiceError::Erased { submission }),
-                (_, true) => Err(ServiceError::Withdrawn { submission }),
-                _ => Ok(Standing::Registered),
+            return match record.lifecycle().obstacle_to_change() {
+                Some(Obstacle::Erased) => Err(ServiceError::Erased { submission }),
+                Some(Obstacle::Withdrawn) => Err(ServiceError::Withdrawn { submission }),
+                Some(Obstacle::Quarantined) | None => Ok(Standing::Registered),
             };
         }
         // Only who may attest begins a submission.

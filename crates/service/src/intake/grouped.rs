@@ -2,15 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use attestry_drafting::interview::{accepted::rule_of, report::SearchReport};
 use attestry_proof::payload::redaction_check::{RedactionCheck, Scan};
 use attestry_vault::VaultError;
 use uuid::Uuid;
 
 use super::{IntakeService, scan::REPORT_BYTES_MAX};
-use crate::{
-    ServiceError,
-    registration::interview::{accepted::rule_of, report::SearchReport},
-};
+use crate::ServiceError;
 
 impl IntakeService {
     /// The ids that the entries `all:RULE` stand for: those in the report that the contractor signed, and no others.

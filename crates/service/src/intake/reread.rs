@@ -58,7 +58,7 @@ impl IntakeService {
                 let _turn = turn;
                 let scan = async {
                     let record = this.kernel.ledger.submission(submission).await?;
-                    let Some(record) = record.filter(|it| !it.withdrawn && !it.ordered) else {
+                    let Some(record) = record.filter(|it| !it.lifecycle().is_final()) else {
                         return Ok(());
                     };
                     this.scan(&record, true).await
@@ -95,8 +95,7 @@ impl IntakeService {
         &self,
         record: &SubmissionRecord,
     ) -> Result<bool, ServiceError> {
-        Ok(!record.withdrawn
-            && !record.ordered
+        Ok(!record.lifecycle().is_final()
             && record.scan.is_some()
             && self.has_failed_scan(record.id).await?
             && self.has_files_to_scan(record.id).await?)
@@ -118,7 +117,9 @@ impl IntakeService {
             return Ok(Vec::new());
         }
         match self.kernel.submission_for(caller, Action::ReadContent, submission).await {
-            Ok((record, _)) if !record.ordered => self.failed_files(submission).await,
+            Ok((record, _)) if record.lifecycle().has_content() => {
+                self.failed_files(submission).await
+            }
             Ok(_) | Err(ServiceError::Forbidden(_) | ServiceError::NotFound { .. }) => {
                 Ok(Vec::new())
             }

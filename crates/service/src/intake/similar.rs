@@ -12,11 +12,11 @@ use uuid::Uuid;
 
 use super::{
     IntakeService,
-    banned::REFUSED_FILES,
     example::{Example, HOLDERS_SAMPLED, Pair, is_contained},
     sketch::Sketch,
 };
 use crate::ServiceError;
+use crate::kernel::own_ids::REFUSED_FILES;
 
 /// A longer file that contains an erased text samples only that text's smallest marks, so a ban keeps their pairs apart.
 const FIRST_PAIRS: usize = 16;

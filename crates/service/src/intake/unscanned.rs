@@ -96,7 +96,7 @@ impl IntakeService {
         let scan = async {
             // It may have been scanned, reviewed or withdrawn since it was listed.
             let record = self.kernel.ledger.submission(listed.id).await?;
-            match record.filter(|it| it.scan == listed.scan && !it.withdrawn && !it.ordered) {
+            match record.filter(|it| it.scan == listed.scan && !it.lifecycle().is_final()) {
                 Some(record) => self.scan(&record, false).await,
                 None => Ok(()),
             }

@@ -123,7 +123,12 @@ impl IntakeService {
         let mut missing: BTreeSet<Hash> =
             files.iter().filter(|it| !stored.contains(it)).copied().collect();
         if missing.is_empty()
-            || self.kernel.ledger.submission(submission).await?.is_none_or(|it| it.ordered)
+            || self
+                .kernel
+                .ledger
+                .submission(submission)
+                .await?
+                .is_none_or(|it| !it.lifecycle().has_content())
         {
             return Ok(Vec::new());
         }
@@ -191,7 +196,12 @@ impl IntakeService {
     ) -> Result<Vec<ManifestRecord>, ServiceError> {
         let mut manifests = self.kernel.ledger.manifests_of(submission).await?;
         if manifests.len() <= 2
-            || self.kernel.ledger.submission(submission).await?.is_none_or(|it| it.ordered)
+            || self
+                .kernel
+                .ledger
+                .submission(submission)
+                .await?
+                .is_none_or(|it| !it.lifecycle().has_content())
         {
             return Ok(manifests);
         }

@@ -164,8 +164,8 @@ impl Kernel {
                 owner: key_id(record.owner),
                 owner_person: person(owner.person, owner_id),
                 program: &record.program,
-                withdrawn: record.withdrawn,
-                held: record.held,
+                withdrawn: record.lifecycle().is_withdrawn(),
+                held: record.lifecycle().is_suspended_by_hold(),
                 state: record.state(),
             }),
             Thing::OwnSubmission(id) => ResourceFacts::Submission(SubmissionFacts {

@@ -10,6 +10,9 @@ use uuid::{Builder, Uuid, Version};
 use super::Kernel;
 use crate::ServiceError;
 
+/// Owns the key that fingerprints banned files, and that encrypts journal records which a restore must be able to read.
+pub(crate) const REFUSED_FILES: Uuid = own_id(*b"attestry-refused");
+
 /// The id made of these bytes, but for the six bits that say what it is.
 #[must_use]
 pub const fn own_id(bytes: [u8; 16]) -> Uuid {

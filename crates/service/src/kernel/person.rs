@@ -216,7 +216,7 @@ impl Kernel {
         action: Action,
         (record, owner): (&SubmissionRecord, &KeyRecord),
     ) -> Result<(), ServiceError> {
-        let is_restricted = record.held || record.quarantined;
+        let is_restricted = record.lifecycle().files_locked();
         let (rule, says) = match action {
             Action::ExportContent if is_restricted || officer.program != record.program => (
                 "export-by-another-person",

@@ -27,6 +27,8 @@ pub const RATE_RULE: &str = "quota-requests";
 /// The same for too many stored bytes.
 pub const STORAGE_RULE: &str = "quota-storage";
 
+/// Unsigned submissions that one key may have, unless the operator sets another quota.
+pub(crate) const DRAFTS_DEFAULT: u32 = 64;
 /// Seconds' worth of requests that may come at once.
 const BURST_SECONDS: NonZeroU32 = NonZeroU32::new(10).unwrap(); // Checked when compiling.
 /// A request that is this close to its turn waits for it, so that a bulk transfer slows down and does not fail.
@@ -59,7 +61,7 @@ pub struct Quotas {
 
 impl Default for Quotas {
     fn default() -> Self {
-        let drafts = crate::intake::drafts::DRAFTS_MAX;
+        let drafts = DRAFTS_DEFAULT;
         Self { requests_per_second: None, stored_bytes: None, drafts, portal_drafts: None }
     }
 }

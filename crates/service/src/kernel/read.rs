@@ -90,8 +90,8 @@ impl Kernel {
         };
         match self.submission_for(caller, Action::FollowCases, submission).await {
             Ok((record, _))
-                if record.quarantined
-                    && !record.ordered
+                if record.lifecycle().is_quarantined()
+                    && record.lifecycle().has_content()
                     && record.owner == caller.key.thumbprint() =>
             {
                 Ok(record)

@@ -19,8 +19,8 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::Kernel;
-use crate::{ServiceError, intake::banned::REFUSED_FILES};
+use super::{Kernel, own_ids::REFUSED_FILES};
+use crate::ServiceError;
 
 /// Submissions in one record.
 const SUBMISSIONS_MAX: u32 = 10_000;
@@ -149,7 +149,13 @@ impl Kernel {
         files: &[Hash],
     ) -> Result<Option<Safeguard>, ServiceError> {
         let is_downloaded = !self.ledger.recipients().with_copies(submission, 1).await?.is_empty();
-        if !is_downloaded || self.ledger.submission(submission).await?.is_none_or(|it| it.ordered) {
+        if !is_downloaded
+            || self
+                .ledger
+                .submission(submission)
+                .await?
+                .is_none_or(|it| !it.lifecycle().has_content())
+        {
             return Ok(None);
         }
         let digests = Vec::from_iter(files.iter().flat_map(|file| file.0));
@@ -317,7 +323,11 @@ impl Kernel {
         let Some(first) = self.ledger.legal().concerned(case, None, 1).await?.pop() else {
             return Ok(false);
         };
-        Ok(self.ledger.submission(first.submission).await?.is_some_and(|it| it.quarantined))
+        Ok(self
+            .ledger
+            .submission(first.submission)
+            .await?
+            .is_some_and(|it| it.lifecycle().is_quarantined()))
     }
 
     async fn listed_in(&self, case: Uuid) -> Result<Vec<Uuid>, ServiceError> {

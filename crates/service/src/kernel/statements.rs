@@ -301,16 +301,15 @@ impl StatementsAbout {
 }
 
 impl Kernel {
-    /// What the status of a submission is decided from.
+    /// The only source of the facts that a status is decided from.
     pub(crate) async fn facts_of(&self, record: &SubmissionRecord) -> Result<Facts, ServiceError> {
-        let facts = record.facts();
-        // A withdrawal is later than the attestations, and leaves nothing cleared.
-        let may_have_none = facts.is_complete
-            && Some(record.said) > record.last_attested
-            && !(facts.is_cleared || facts.is_withdrawn || facts.is_ordered || facts.is_erased);
+        let lifecycle = record.lifecycle();
+        // A withdrawal is later than the attestations.
+        let may_have_none =
+            lifecycle.may_have_no_purpose() && Some(record.said) > record.last_attested;
         let has_no_purpose = may_have_none
             && self.statements_about(record.id).await?.last_purpose_withdrawn().is_some();
-        Ok(Facts { has_no_purpose, ..facts })
+        Ok(lifecycle.with_consent(has_no_purpose))
     }
 
     /// Reads every statement about a submission.

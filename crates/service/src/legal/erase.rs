@@ -36,7 +36,7 @@ use super::{LegalService, persons::ordered_with};
 use crate::{
     ServiceError,
     clearance::status::left_for_later,
-    intake::banned::REFUSED_FILES,
+    kernel::own_ids::REFUSED_FILES,
     kernel::{genesis::timestamp, own_ids::is_own_id, safeguards::Safeguard, setback},
     upgrade,
 };

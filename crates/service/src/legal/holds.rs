@@ -143,7 +143,7 @@ impl LegalService {
                         }
                     };
                     let record = record.ok_or_else(|| no_submission(id.0))?;
-                    if !record.ordered {
+                    if record.lifecycle().has_content() {
                         facts.push(Precondition::NotOrdered { submission: id.0 });
                     } else if keeper_of(&said.scope).is_none() {
                         // Only a custodian's copies are left to preserve.

@@ -370,7 +370,7 @@ impl LegalService {
         for page in found.chunks(PAGE) {
             for record in self.kernel.ledger.people().submissions_among(page).await? {
                 if programs_of(&hold.program).is_none_or(|only| only == record.program)
-                    && (!record.ordered || covers_erased(scope))
+                    && (record.lifecycle().has_content() || covers_erased(scope))
                 {
                     matches.insert(record.id);
                 }

@@ -416,8 +416,8 @@ impl PortalService {
         let (draft, _) = self.draft_for(actor, id, Scope::Erase).await?;
         if !draft.is_erased {
             match self.kernel.ledger.submission(id).await? {
-                Some(it) if it.erased && draft.content.is_none() => return Ok(()),
-                Some(it) if it.attested.is_complete() && !it.erased => {
+                Some(it) if it.lifecycle().is_erased() && draft.content.is_none() => return Ok(()),
+                Some(it) if it.attested.is_complete() && !it.lifecycle().is_erased() => {
                     let reason = "the draft was signed, so it is a submission now; to have it \
                                   erased, the contractor withdraws it or a legal officer opens a case";
                     let reason = reason.to_owned();

@@ -1,6 +1,6 @@
 //! Events about drafts, derived from the log by a job, and delivered by feed and by webhook.
 
-use attestry_lifecycle::Status;
+use attestry_lifecycle::{Facts, Lifecycle, Status};
 use attestry_policy::words::{State, Verdict};
 use attestry_proof::{cose::Subject, payload::Payload, size::LeafIndex};
 use attestry_store::{
@@ -65,16 +65,11 @@ impl Event {
     }
 }
 
-/// The status of a draft that is not being erased. It counts as signed once its submission has every attestation.
-fn status_of(draft: &PortalDraft, submission: Option<&SubmissionRecord>) -> DraftStatus {
-    let Some(signed) = submission.filter(|it| it.attested.is_complete()) else {
-        let is_erased = draft.is_erased || submission.is_some_and(|it| it.erased);
-        return if is_erased { DraftStatus::Erased } else { DraftStatus::Waiting };
-    };
+/// The status of a signed draft. `facts` are those of its submission.
+fn signed_status(draft: &PortalDraft, lifecycle: Lifecycle, facts: Facts) -> DraftStatus {
     let was_cleared = [DraftStatus::Cleared, DraftStatus::Suspended].contains(&draft.reported);
-    let facts = signed.facts();
     match facts.status() {
-        Status::Erasing if facts.is_withdrawn => DraftStatus::Withdrawn,
+        Status::Erasing if lifecycle.is_withdrawn() => DraftStatus::Withdrawn,
         Status::Is(State::Erased) => DraftStatus::Erased,
         Status::Is(State::Withdrawn) => DraftStatus::Withdrawn,
         Status::Is(State::Cleared) => DraftStatus::Cleared,
@@ -85,18 +80,23 @@ fn status_of(draft: &PortalDraft, submission: Option<&SubmissionRecord>) -> Draf
     }
 }
 
-/// The statuses to report, in order. A signature and a withdrawal are reported even if more has happened since.
-fn steps(draft: &PortalDraft, submission: Option<&SubmissionRecord>) -> Vec<DraftStatus> {
+/// The statuses to report, in order, up to the current one. A signature and a withdrawal are reported even if more has
+/// happened since.
+fn steps(
+    draft: &PortalDraft,
+    submission: Option<&SubmissionRecord>,
+    current: DraftStatus,
+) -> Vec<DraftStatus> {
     let mut steps = vec![draft.reported];
     if let Some(signed) = submission.filter(|it| it.attested.is_complete()) {
         if draft.reported == DraftStatus::Waiting {
             steps.push(DraftStatus::Submitted);
         }
-        if signed.withdrawn && draft.reported != DraftStatus::Erased {
+        if signed.lifecycle().is_withdrawn() && draft.reported != DraftStatus::Erased {
             steps.push(DraftStatus::Withdrawn);
         }
     }
-    steps.push(status_of(draft, submission));
+    steps.push(current);
     steps.dedup();
     steps
 }
@@ -107,7 +107,21 @@ impl PortalService {
         if self.is_erasing_unsigned(draft, submission.as_ref()).await? {
             return Ok(DraftStatus::Suspended);
         }
-        Ok(status_of(draft, submission.as_ref()))
+        self.status_of(draft, submission.as_ref()).await
+    }
+
+    /// The status of a draft that is not being erased. It counts as signed once its submission has every attestation.
+    async fn status_of(
+        &self,
+        draft: &PortalDraft,
+        submission: Option<&SubmissionRecord>,
+    ) -> Result<DraftStatus, ServiceError> {
+        let Some(signed) = submission.filter(|it| it.attested.is_complete()) else {
+            let is_erased =
+                draft.is_erased || submission.is_some_and(|it| it.lifecycle().is_erased());
+            return Ok(if is_erased { DraftStatus::Erased } else { DraftStatus::Waiting });
+        };
+        Ok(signed_status(draft, signed.lifecycle(), Box::pin(self.kernel.facts_of(signed)).await?))
     }
 
     /// Whether the erasure of an unsigned draft, or of the part that was signed, is ordered but not complete.
@@ -118,7 +132,7 @@ impl PortalService {
     ) -> Result<bool, ServiceError> {
         match submission {
             Some(it) if it.attested.is_complete() => Ok(false),
-            Some(it) if it.ordered && !it.erased => Ok(true),
+            Some(it) if it.lifecycle().is_erasing() => Ok(true),
             _ if !draft.is_erased || draft.reported == DraftStatus::Erased => Ok(false),
             _ => self.legal.is_pending(|order| order.target.submission == draft.vault_id).await,
         }
@@ -189,7 +203,8 @@ impl PortalService {
                 // The entry that completes the erasure causes the event.
                 continue;
             }
-            let steps = steps(&draft, submission.as_ref());
+            let current = self.status_of(&draft, submission.as_ref()).await?;
+            let steps = steps(&draft, submission.as_ref(), current);
             let mut changes = Vec::from_iter(steps.windows(2).map(|pair| (pair[0], pair[1], now)));
             if steps == [DraftStatus::Waiting] {
                 let erased = self.file_erased_at(&draft, from).await?;

@@ -149,7 +149,10 @@ impl Service {
                 is_released |= self.releases.is_lost(*release).await?;
             }
             let stored = self.kernel.ledger.submission(id).await?;
-            if is_released && stored.is_some_and(|it| !it.ordered && !it.facts().is_lost) {
+            if is_released
+                && stored
+                    .is_some_and(|it| it.lifecycle().has_content() && !it.lifecycle().is_lost())
+            {
                 let key = self.kernel.vault.existing_key(id).await?;
                 let digests = open_payload(&key, id, &order.0, &decode(files)?)?;
                 erased.insert(order.0, digests.chunks(32).filter_map(Hash::from_slice).collect());
@@ -194,8 +197,12 @@ impl Service {
     async fn notify_contractors(&self, submissions: &BTreeSet<Uuid>) -> Result<(), ServiceError> {
         let mut lists = BTreeMap::<Uuid, Vec<String>>::new();
         for id in submissions {
-            if let Some(record) =
-                self.kernel.ledger.submission(*id).await?.filter(|it| !it.withdrawn)
+            if let Some(record) = self
+                .kernel
+                .ledger
+                .submission(*id)
+                .await?
+                .filter(|it| !it.lifecycle().is_withdrawn())
                 && let Some(person) = self.kernel.key(record.owner).await?.person
             {
                 lists.entry(person).or_default().push(format!("  {id}"));

@@ -97,12 +97,11 @@ impl Service {
         let bytes = match under {
             None => stored,
             Some(id) => {
-                let is_gone = !is_own_id(id)
-                    && kernel
-                        .ledger
-                        .submission(id)
-                        .await?
-                        .is_none_or(|it| it.ordered || it.opened >= restored);
+                let is_gone =
+                    !is_own_id(id)
+                        && kernel.ledger.submission(id).await?.is_none_or(|it| {
+                            !it.lifecycle().has_content() || it.opened >= restored
+                        });
                 if is_gone {
                     return Ok(());
                 }

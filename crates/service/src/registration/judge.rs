@@ -408,7 +408,9 @@ impl RegistrationService {
         let about = self.kernel.statements_about(submission).await?;
         match require_read(submission, &about, said) {
             // Its reviewer could not have read the statements.
-            Err(ServiceError::ReviewOutdated { .. }) if record.held => {
+            Err(ServiceError::ReviewOutdated { .. })
+                if record.lifecycle().is_suspended_by_hold() =>
+            {
                 return Err(ServiceError::Forbidden(Box::new(crate::kernel::authorize::Refusal {
                     action,
                     bundle: self.kernel.policies().digest(),

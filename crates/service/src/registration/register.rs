@@ -3,6 +3,7 @@
 
 use std::{ops::RangeInclusive, time::Duration};
 
+use attestry_lifecycle::Obstacle;
 use attestry_log::{LogError, Logged, Stopped};
 use attestry_platform::limits::ISSUED_AT_AHEAD_MAX_S;
 use attestry_proof::{
@@ -236,17 +237,13 @@ impl RegistrationService {
         Ok(match failed {
             Precondition::SubmissionOf { submission, owner, .. } => {
                 match self.kernel.ledger.submission(submission).await? {
-                    Some(record) if record.owner == owner && record.ordered => {
-                        ServiceError::Erased { submission }
-                    }
-                    Some(record) if record.owner == owner && record.withdrawn => {
-                        ServiceError::Withdrawn { submission }
-                    }
-                    Some(record) if record.owner == owner && record.quarantined => {
-                        ServiceError::Locked { submission }
-                    }
                     Some(record) if record.owner == owner => {
-                        ServiceError::Log(LogError::Stale(failed))
+                        match record.lifecycle().obstacle_to_change() {
+                            Some(Obstacle::Erased) => ServiceError::Erased { submission },
+                            Some(Obstacle::Withdrawn) => ServiceError::Withdrawn { submission },
+                            Some(Obstacle::Quarantined) => ServiceError::Locked { submission },
+                            None => ServiceError::Log(LogError::Stale(failed)),
+                        }
                     }
                     Some(record) => {
                         let (caller, owner) =

@@ -309,9 +309,8 @@ impl ReleasesService {
         };
         let has_case = self.kernel.ledger.legal().matters_on(submission).await?.open_cases > 0;
         // A hold has suspended what was recalled before, and its case is long closed.
-        let resumes =
-            matches!(status, Some(SubmissionStatus::Withdrawn | SubmissionStatus::Erased));
-        if has_case || ((record.withdrawn || record.ordered) && !resumes) {
+        let resumes = status.is_some_and(SubmissionStatus::is_final);
+        if has_case || (record.lifecycle().is_final() && !resumes) {
             return Ok(true);
         }
         Ok(was.is_none()

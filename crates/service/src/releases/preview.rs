@@ -172,12 +172,16 @@ impl ReleasesService {
         purpose: Purpose,
     ) -> Result<Exclusion, ServiceError> {
         let Status::Is(state) = self.kernel.facts_of(record).await?.status() else {
-            return Ok(if record.ordered { Exclusion::Removed } else { Exclusion::Restricted });
+            return Ok(if record.lifecycle().has_content() {
+                Exclusion::Restricted
+            } else {
+                Exclusion::Removed
+            });
         };
         Ok(match state {
             State::Erased | State::Withdrawn => Exclusion::Removed,
             State::Quarantined => Exclusion::Restricted,
-            _ if record.held => Exclusion::Restricted,
+            _ if record.lifecycle().is_suspended_by_hold() => Exclusion::Restricted,
             State::Received => Exclusion::Incomplete,
             State::SentBack => Exclusion::SentBack,
             State::Attested => Exclusion::Pending,

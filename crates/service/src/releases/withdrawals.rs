@@ -157,7 +157,7 @@ impl ReleasesService {
 /// Programs that go by the status alone delete what is withdrawn or erased, so a suspension shows neither.
 fn shown(said: &Status, disposition: Disposition) -> Status {
     match (disposition, said.status) {
-        (Disposition::Suspended, SubmissionStatus::Withdrawn | SubmissionStatus::Erased) => {
+        (Disposition::Suspended, status) if status.is_final() => {
             Status { status: SubmissionStatus::Uncleared, ..said.clone() }
         }
         _ => said.clone(),

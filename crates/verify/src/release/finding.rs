@@ -219,10 +219,7 @@ pub enum FileFault {
 }
 
 const fn disposition(status: SubmissionStatus) -> Disposition {
-    match status {
-        SubmissionStatus::Withdrawn | SubmissionStatus::Erased => Disposition::Recalled,
-        _ => Disposition::Suspended,
-    }
+    if status.is_final() { Disposition::Recalled } else { Disposition::Suspended }
 }
 
 /// The log does not show a hold that only preserves, or which earlier releases a takedown spares.

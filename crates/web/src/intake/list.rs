@@ -108,7 +108,8 @@ async fn row(
     let ledger = app.service.ledger();
     let manifests = app.service.current_manifests(record.id).await?;
     let times = ledger.committed_at(&[record.opened]).await.map_err(ServiceError::from)?;
-    let is_pending = !record.held && [Status::Attested, Status::Reviewed].contains(&record.state());
+    let is_pending = !record.lifecycle().is_suspended_by_hold()
+        && [Status::Attested, Status::Reviewed].contains(&record.state());
     let is_blocked = is_pending
         && match app.service.obstacles(key, record.id).await {
             Err(ServiceError::Forbidden(_) | ServiceError::Busy) => false,
@@ -162,5 +163,5 @@ pub(super) async fn own_status(
 
 /// Whether there is consent left to withdraw.
 pub(crate) fn may_withdraw(record: &SubmissionRecord) -> bool {
-    !record.withdrawn && record.state() != Status::Erased
+    !record.lifecycle().is_final()
 }

@@ -203,7 +203,8 @@ pub(crate) async fn show(
     let told = review.map(|event| event.index);
     let exports = app.service.submission_for(&caller.key, Action::ExportContent, id).await.is_ok();
     let older = events.first().filter(|first| first.previous.is_some());
-    let may_amend = app.service.amendable(&caller.key, id).await.is_ok() && !record.facts().is_lost;
+    let may_amend =
+        app.service.amendable(&caller.key, id).await.is_ok() && !record.lifecycle().is_lost();
     let is_own = app.service.is_theirs(&caller.key, &record).await?;
     let reads = app.service.submission_for(&caller.key, Action::ReadContent, id).await.is_ok();
     let obstacles = match reads {
@@ -239,7 +240,7 @@ pub(crate) async fn show(
         may_amend,
         is_unfinished: [Standing::Received, Standing::SentBack].contains(&standing),
         reads_files: reads && !is_own,
-        keeps_own: reads_signed && is_own && !record.facts().is_lost,
+        keeps_own: reads_signed && is_own && !record.lifecycle().is_lost(),
         pack_for: stated.purpose.filter(|_| exports).map(AccessPurpose::as_str),
         older: older.map(|first| first.index.0),
         purpose: stated.purpose.map(AccessPurpose::as_str),
@@ -323,7 +324,7 @@ async fn files(
 fn kept_back(record: &SubmissionRecord) -> &'static str {
     match record.state() {
         Standing::Erased => "submission-files-erased",
-        _ if record.held || record.quarantined => "submission-files-locked",
+        _ if record.lifecycle().files_locked() => "submission-files-locked",
         _ => "submission-files-lost-key",
     }
 }

@@ -86,7 +86,7 @@ pub(in crate::routes) fn info(
         state: record.state().as_str().to_owned(),
         cleared_for: record.cleared.iter().map(|it| it.as_str().to_owned()).collect(),
         missing: record.attested.missing().map(|it| it.as_str().to_owned()).collect(),
-        withdrawn: record.withdrawn,
+        withdrawn: record.lifecycle().is_withdrawn(),
         manifests: manifests.iter().map(ManifestInfo::from).collect(),
     }
 }

@@ -65,12 +65,12 @@ impl PackRequest {
         record: &attestry_store::ledger::SubmissionRecord,
         size: TreeSize,
     ) -> Result<(), ServiceError> {
-        if !self.has_files() || record.ordered || record.opened.0 >= size.0 {
+        if !self.has_files() || !record.lifecycle().has_content() || record.opened.0 >= size.0 {
             return Ok(());
         }
         let obstacle = match self.reader {
             Reader::Legal => return Ok(()),
-            _ if record.held || record.quarantined => "is quarantined or on legal hold",
+            _ if record.lifecycle().files_locked() => "is quarantined or on legal hold",
             Reader::Consumer if record.state() != attestry_policy::words::State::Cleared => {
                 "is not cleared"
             }

@@ -17,7 +17,7 @@ use attestry_vault::SubmissionKey;
 use uuid::Uuid;
 
 use super::{Check, Facts, ROWS_PER_PAGE};
-use crate::intake::banned::{REFUSED_FILES, fingerprint_here};
+use crate::{intake::banned::fingerprint_here, kernel::own_ids::REFUSED_FILES};
 
 type Keys = HashMap<Uuid, Option<SubmissionKey>>;
 

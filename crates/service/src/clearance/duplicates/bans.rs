@@ -178,7 +178,7 @@ impl ClearanceService {
                     .ledger
                     .submission(submission)
                     .await?
-                    .is_some_and(|it| it.facts().is_complete);
+                    .is_some_and(|it| it.attested.is_complete());
                 let lists = self.kernel.ledger.manifests_of(submission).await?;
                 contents = (is_complete
                     && matches!(&lists[..], [one, other] if one.role != other.role))
@@ -237,7 +237,7 @@ impl ClearanceService {
             return Ok(false);
         }
         let mut records = self.kernel.ledger.people().submissions_among(&holders).await?;
-        records.retain(|it| !it.ordered && (it.withdrawn || !it.quarantined));
+        records.retain(|it| it.lifecycle().has_content() && !it.lifecycle().is_disputed());
         // The submission's own contractor is the first of these, and does not count.
         let mut people = Vec::from_iter(self.kernel.ledger.submission(submission).await?);
         'records: for record in records {

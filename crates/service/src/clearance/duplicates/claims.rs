@@ -101,7 +101,9 @@ impl ClearanceService {
         for submission in Vec::from_iter(submissions) {
             let compare = async {
                 let record = self.kernel.ledger.submission(submission).await?;
-                let Some(record) = record.filter(|it| !it.ordered) else { return Ok(true) };
+                let Some(record) = record.filter(|it| it.lifecycle().has_content()) else {
+                    return Ok(true);
+                };
                 let about = self.kernel.statements_about(submission).await?;
                 let compared = self.compare_with_others(&record, &about).await?;
                 if compared.damage.is_some() {

@@ -80,7 +80,9 @@ impl ClearanceService {
             Vec::from_iter(Box::pin(self.intake.done_for(keys)).await?).chunks(RECORDS_AT_ONCE)
         {
             for record in self.kernel.ledger.people().submissions_among(page).await? {
-                if !record.ordered && only.is_none_or(|only| only == record.program) {
+                if record.lifecycle().has_content()
+                    && only.is_none_or(|only| only == record.program)
+                {
                     let others = Box::pin(self.resubmissions(&record)).await?;
                     found.extend(others.into_iter().chain([record]).map(|it| (it.id, it)));
                 }

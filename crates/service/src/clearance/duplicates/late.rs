@@ -26,7 +26,9 @@ impl ClearanceService {
     /// Returns whether the comparison was complete.
     async fn compare_late(&self, submission: Uuid) -> Result<bool, ServiceError> {
         let record = self.kernel.ledger.submission(submission).await?;
-        let Some(record) = record.filter(|it| !it.ordered) else { return Ok(true) };
+        let Some(record) = record.filter(|it| it.lifecycle().has_content()) else {
+            return Ok(true);
+        };
         let about = self.kernel.statements_about(submission).await?;
         let mut compared = self.flag_copies(&record, &about, true).await?;
         if !record.cleared.is_empty() && !compared.flagged.is_empty() {

@@ -114,7 +114,9 @@ impl ClearanceService {
         let mut overlaps = Vec::new();
         for (holder, pairs) in holders {
             let other = self.kernel.ledger.submission(holder).await?;
-            let Some(other) = other.filter(|other| !other.ordered) else { continue };
+            let Some(other) = other.filter(|other| other.lifecycle().has_content()) else {
+                continue;
+            };
             let contents = self.contents_of(holder).await?;
             let mut work = reach.largest(&contents.work);
             if reach.has_requests {

@@ -108,7 +108,7 @@ impl LegalService {
             .records_of(&listed)
             .await?
             .iter()
-            .filter(|it| it.ordered || it.quarantined)
+            .filter(|it| !it.lifecycle().has_content() || it.lifecycle().is_quarantined())
             .map(|it| it.id)
             .collect())
     }
@@ -127,7 +127,9 @@ impl LegalService {
             .await?;
         Ok(locked
             .iter()
-            .filter(|it| it.quarantined && it.cleared.is_empty() && !it.ordered)
+            .filter(|it| {
+                it.state() == attestry_policy::words::State::Quarantined && it.cleared.is_empty()
+            })
             .map(|it| it.id)
             .collect())
     }

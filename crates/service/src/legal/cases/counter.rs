@@ -172,7 +172,7 @@ impl LegalService {
             given.insert(Need::Locked);
         }
         let found = self.kernel.ledger.submission(submission).await?;
-        let is_kept = found.is_some_and(|found| !found.ordered);
+        let is_kept = found.is_some_and(|found| found.lifecycle().has_content());
         if is_kept && self.kernel.ledger.legal().erasures_of(record.id).await?.0 == 0 {
             given.insert(Need::ContentKept);
         }

@@ -216,7 +216,7 @@ impl LegalService {
         .await?;
         let copies = BTreeSet::from_iter(flagged.iter().flatten().map(|it| it.submission));
         let mut copies = self.kernel.records_of(&Vec::from_iter(&copies - originals)).await?;
-        copies.retain(|it| !it.ordered);
+        copies.retain(|it| it.lifecycle().has_content());
         found.copies = copies.len();
         found.copies_cleared = copies.iter().filter(|it| !it.cleared.is_empty()).count();
         Ok(())

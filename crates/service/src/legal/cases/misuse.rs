@@ -119,7 +119,9 @@ impl LegalService {
             all.sort_unstable();
             for page in all.chunks(PAGE as usize) {
                 let records = self.kernel.ledger.people().submissions_among(page).await?;
-                work.extend(records.iter().filter(|it| !it.withdrawn).map(|it| it.id));
+                work.extend(
+                    records.iter().filter(|it| !it.lifecycle().is_withdrawn()).map(|it| it.id),
+                );
             }
             let own_key = match self.kernel.key(holder).await?.revoked {
                 None => format!(

@@ -179,7 +179,7 @@ impl LegalService {
                     self.kernel.ledger.submissions_of(key.key.thumbprint(), before, PAGE).await?;
                 let Some(last) = page.last() else { break };
                 before = last.opened;
-                if page.iter().any(|it| !it.ordered && !whole.contains(&it.id)) {
+                if page.iter().any(|it| it.lifecycle().has_content() && !whole.contains(&it.id)) {
                     return Ok(true);
                 }
             }

@@ -175,7 +175,7 @@ impl LegalService {
         let (ledger, submission) = (&self.kernel.ledger, record.submission);
         let found = ledger.submission(submission).await?;
         let is_there = match &found {
-            Some(found) => !found.ordered,
+            Some(found) => found.lifecycle().has_content(),
             None => match self.kernel.destroyer().portal_draft(submission).await? {
                 Some(draft) => draft.vault_id == submission && !draft.is_erased,
                 None => ledger.people().person(submission).await?.is_some(),
@@ -183,7 +183,7 @@ impl LegalService {
         };
         let erased = match &record.files {
             _ if !is_there => return Ok(Vec::new()),
-            Some(erased) if !found.is_some_and(|it| it.facts().is_lost) => erased,
+            Some(erased) if !found.is_some_and(|it| it.lifecycle().is_lost()) => erased,
             // Lost work has no list of files, and all of it is recalled anyway.
             _ => return Ok(vec![ConcernedSubmission { submission, files: None }]),
         };
@@ -252,9 +252,9 @@ impl LegalService {
             {
                 continue;
             }
-            let files = match record.ordered {
-                true => None,
-                false => Some(Vec::from_iter(
+            let files = match record.lifecycle().has_content() {
+                false => None,
+                true => Some(Vec::from_iter(
                     self.kernel
                         .statements_about(submission)
                         .await?
@@ -361,7 +361,7 @@ impl LegalService {
         let (ledger, mut work) = (&self.kernel.ledger, BTreeMap::<_, BTreeSet<Uuid>>::new());
         let mut add = |record: SubmissionRecord| {
             let ground = doubtful.grounds.get(&record.id).map(String::as_str);
-            if !record.withdrawn && !record.ordered && (ground.is_some() || !record.facts().is_lost)
+            if !record.lifecycle().is_final() && (ground.is_some() || !record.lifecycle().is_lost())
             {
                 work.entry((record.program, ground.unwrap_or(GROUND)))
                     .or_default()

@@ -393,7 +393,7 @@ impl LegalService {
             return Ok(true);
         }
         for record in self.kernel.records_of(&ids).await? {
-            if record.held {
+            if record.lifecycle().is_suspended_by_hold() {
                 return Ok(true);
             }
             if !is_restoring {
@@ -410,7 +410,7 @@ impl LegalService {
 
     async fn any_ordered(&self, concerned: &[ConcernedSubmission]) -> Result<bool, ServiceError> {
         let ids = Vec::from_iter(concerned.iter().map(|it| it.submission));
-        Ok(self.kernel.records_of(&ids).await?.iter().any(|it| it.ordered))
+        Ok(self.kernel.records_of(&ids).await?.iter().any(|it| !it.lifecycle().has_content()))
     }
 
     /// A case's approvals, without those of its current step whose key has since been revoked or suspended.

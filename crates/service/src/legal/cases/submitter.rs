@@ -115,7 +115,9 @@ impl LegalService {
             self.concerned_by(case.id).await?.into_iter().find(|it| it.submission == submission);
         let Some(files) = listed.and_then(|it| it.files) else { return Ok(None) };
         let stored = match self.kernel.attestations_for(caller, submission).await {
-            Ok(record) if !record.ordered => self.intake.listed_files(submission).await?,
+            Ok(record) if record.lifecycle().has_content() => {
+                self.intake.listed_files(submission).await?
+            }
             Ok(_) | Err(ServiceError::Forbidden(_)) => Vec::new(),
             Err(error) => return Err(error),
         };
@@ -191,7 +193,9 @@ impl LegalService {
         let mut found = Vec::new();
         for page in ids.chunks(SUBMISSIONS_AT_ONCE) {
             for record in self.kernel.ledger.people().submissions_among(page).await? {
-                if !record.ordered && self.kernel.key(record.owner).await?.person.is_none() {
+                if record.lifecycle().has_content()
+                    && self.kernel.key(record.owner).await?.person.is_none()
+                {
                     found.push(record.id);
                 }
             }

@@ -62,10 +62,10 @@ impl LegalService {
         record: &SubmissionRecord,
     ) -> Result<bool, ServiceError> {
         let cases = store.withdrawal_cases(record.id).await?;
-        if record.withdrawn && cases.is_empty() {
+        if record.lifecycle().is_withdrawn() && cases.is_empty() {
             return Ok(true);
         }
-        if record.ordered {
+        if !record.lifecycle().has_content() {
             return Ok(false);
         }
         let about = self.kernel.statements_about(record.id).await?;

@@ -26,7 +26,8 @@ use uuid::Uuid;
 use super::{LegalService, holds::programs_of};
 use crate::{
     ServiceError,
-    intake::{banned::REFUSED_FILES, organizations::Registry},
+    intake::organizations::Registry,
+    kernel::own_ids::REFUSED_FILES,
     kernel::{
         access::Stated,
         authorize::{Action, Thing},
@@ -325,7 +326,9 @@ impl LegalService {
         for program in now.programs.keys() {
             let lifted = before.excluded_keys(program) - now.excluded_keys(program);
             for record in self.clearance.work_done_for(&lifted, programs_of(program)).await? {
-                if record.current_review().is_some_and(|it| it.accepted) && !record.withdrawn {
+                if record.current_review().is_some_and(|it| it.accepted)
+                    && !record.lifecycle().is_withdrawn()
+                {
                     store.decide_again(record.id).await?;
                     waiting.push(record.id);
                 }

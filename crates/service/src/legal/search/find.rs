@@ -419,17 +419,23 @@ impl LegalService {
         let elsewhere = search.program.as_ref().is_some_and(|program| *program != record.program);
         let has_status = match search.status {
             Some(Status::Is(State::Erased)) => {
-                record.ordered && search.matches.is_none() && search.excerpt.is_none()
+                !record.lifecycle().has_content()
+                    && search.matches.is_none()
+                    && search.excerpt.is_none()
             }
-            None if record.ordered => search.undeleted.contains(&record.id),
+            None if !record.lifecycle().has_content() => search.undeleted.contains(&record.id),
             // Officers also look for what a hold only preserves.
-            Some(Status::Held) if !record.ordered && !record.held => {
+            Some(Status::Held)
+                if record.lifecycle().has_content()
+                    && !record.lifecycle().is_suspended_by_hold() =>
+            {
                 self.kernel.destroyer().is_held(record.id).await?
             }
-            Some(status @ Status::Is(State::Withdrawn)) => {
-                self.kernel.facts_of(&record).await?.has(status)
-            }
-            status => status.is_none_or(|it| record.facts().has(it)),
+            None => true,
+            Some(status) => match record.lifecycle().has(status) {
+                Some(has) => has,
+                None => self.kernel.facts_of(&record).await?.has(status),
+            },
         };
         if elsewhere || !has_status || !search.opened.contains(&record.opened) {
             return Ok(());

@@ -139,7 +139,13 @@ impl LegalService {
                 candidates.retain(|id| !same.contains(id));
             }
             let Some(id) = candidates.pop() else { break };
-            if self.kernel.ledger.submission(id).await?.is_none_or(|it| it.ordered) {
+            if self
+                .kernel
+                .ledger
+                .submission(id)
+                .await?
+                .is_none_or(|it| !it.lifecycle().has_content())
+            {
                 continue;
             }
             let Some(about) = unless_damaged(id, self.kernel.statements_about(id).await)? else {

@@ -39,7 +39,7 @@ impl RegistrationService {
         submission: Uuid,
     ) -> Result<SubmissionRecord, ServiceError> {
         let (record, _) = self.kernel.submission_for(caller, Action::Attest, submission).await?;
-        match record.quarantined {
+        match record.lifecycle().is_quarantined() {
             true => Err(ServiceError::Locked { submission }),
             false => Ok(record),
         }
@@ -133,7 +133,7 @@ impl RegistrationService {
         submission: Uuid,
     ) -> Result<Option<(Envelope, Vec<&'static str>)>, ServiceError> {
         let (record, _) = self.kernel.submission_for(caller, Action::Withdraw, submission).await?;
-        if !record.facts().is_lost {
+        if !record.lifecycle().is_lost() {
             return self.newest_envelope(submission).await;
         }
         // The contractor's answers about themselves are the same in their other work.

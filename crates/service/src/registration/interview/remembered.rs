@@ -45,7 +45,8 @@ impl RegistrationService {
         let interview = self.interview(caller)?;
         let mut records =
             self.kernel.own_submissions(caller, LeafIndex(u64::MAX), SUBMISSIONS_READ).await?;
-        records.retain(|record| !record.withdrawn && record.last_attested.is_some());
+        records
+            .retain(|record| !record.lifecycle().is_withdrawn() && record.last_attested.is_some());
         records.sort_by_key(|record| std::cmp::Reverse(record.last_attested));
         let mut remembered = Remembered::default();
         for record in records {
@@ -69,7 +70,7 @@ impl RegistrationService {
         let mut titles = BTreeMap::new();
         for &submission in submissions {
             match self.kernel.attestations_for(caller, submission).await {
-                Ok(record) if !record.erased && !record.ordered => {}
+                Ok(record) if record.lifecycle().has_content() => {}
                 Ok(_) | Err(ServiceError::Forbidden(_) | ServiceError::NotFound { .. }) => continue,
                 Err(error) => return Err(error),
             }
@@ -101,7 +102,7 @@ impl RegistrationService {
         submission: Uuid,
     ) -> Result<Option<StatementsAbout>, ServiceError> {
         match self.kernel.submission_for(caller, Action::ReadContent, submission).await {
-            Ok((record, _)) if record.erased || record.ordered => Ok(None),
+            Ok((record, _)) if !record.lifecycle().has_content() => Ok(None),
             Ok(_) => self.kernel.statements_about(submission).await.map(Some),
             Err(ServiceError::Forbidden(_) | ServiceError::NotFound { .. }) => Ok(None),
             Err(error) => Err(error),

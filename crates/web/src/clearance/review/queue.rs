@@ -132,8 +132,8 @@ pub(crate) async fn list(
             opened: f.time(time.unwrap_or(0).div_euclid(1000)),
             files: manifests.iter().map(|manifest| manifest.files).sum(),
             is_late: state == "attested" && time.is_some_and(|at| at / 1000 < late_before),
-            is_readable: record.state() != Status::Erased
-                && (f.is_officer() || !(record.held || record.quarantined)),
+            is_readable: record.lifecycle().has_content()
+                && (f.is_officer() || !record.lifecycle().files_locked()),
             is_claimed: claimed.contains(&record.id) && record.current_review().is_none(),
         });
     }

@@ -99,7 +99,9 @@ pub(super) async fn unpreserved(
             .submissions_among(page)
             .await
             .map_err(ServiceError::from)?;
-        stored.extend(records.iter().filter(|it| !it.ordered).map(|it| SubmissionId(it.id)));
+        stored.extend(
+            records.iter().filter(|it| it.lifecycle().has_content()).map(|it| SubmissionId(it.id)),
+        );
     }
     Ok(stored)
 }

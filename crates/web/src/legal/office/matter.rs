@@ -77,7 +77,7 @@ impl Matter {
             app.service.ledger().legal().holds_among(&ids).await.map_err(ServiceError::from)?;
         let free = records
             .iter()
-            .filter(|it| !held.contains_key(&it.id) && !it.ordered)
+            .filter(|it| !held.contains_key(&it.id) && it.lifecycle().has_content())
             .map(|it| it.id.to_string());
         let free: Vec<String> = free.filter(|_| ids.len() == told.concerned.len()).collect();
         let mut statuses = HashMap::new();
