@@ -2,7 +2,7 @@
 
 use crate::cli::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 50] = [
+const COMMANDS: [&str; 51] = [
     "organization",
     "reread",
     "approval",
@@ -51,6 +51,7 @@ const COMMANDS: [&str; 50] = [
     "restore",
     "model",
     "login",
+    "logins",
     "logout",
     "completions",
 ];

@@ -266,8 +266,8 @@ fn litter_and_ignored_files_are_left_out_and_named() {
         "left out (ignored by git; --include-ignored includes it): work/node_modules/",
         "left out (macOS Finder metadata): work/.DS_Store, work/Icon\\r",
         "left out (Office lock or temporary file): work/~$memo.docx",
-        "personal.phone",
-        "personal.name",
+        "medium  International phone number (1) in work/call.txt",
+        "medium  Person's name (1) in work/call.txt",
     ] {
         assert!(done.stdout.contains(line), "{line} is not in {}", done.stdout);
     }

@@ -73,11 +73,20 @@ fn a_stuck_attachment_delays_no_search_hold_or_erasure() {
             .status()
             .unwrap()
             .success();
-        Some(worker).filter(|_| is_stopped)
+        let found = scene.run("lena", &["search", "memo"]).exits(DONE).json();
+        assert_eq!(found["found"][0]["submission"], json!(id), "{found}");
+        // The service ends a worker that had already answered, so that one is not stuck. Another file starts another.
+        if is_stopped && Path::new(&worker).exists() {
+            return Some(worker);
+        }
+        let (mut bytes, next) =
+            (fs::read(scene.path("limits/forms-pages.pdf")).unwrap(), scene.at("next.pdf"));
+        bytes.extend(format!("\n%{worker}\n").bytes());
+        fs::write(&next, bytes).unwrap();
+        attestry(&["notice", "attach", &link, &next]).exits(DONE);
+        None
     });
 
-    let found = scene.run("lena", &["search", "memo"]).exits(DONE).json();
-    assert_eq!(found["found"][0]["submission"], json!(id), "{found}");
     let hold = [
         "hold",
         "place",
