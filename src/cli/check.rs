@@ -76,7 +76,8 @@ impl Status {
             Self::Suspended => "suspended",
             Self::Recalled => "recalled",
             Self::NotFound => {
-                "not found: it was never in these releases, was edited, or was recalled and purged"
+                "not found: it was never in these releases, was edited, was purged, or was left out of your download because it is \
+                 suspended or recalled"
             }
         }
     }
@@ -270,7 +271,11 @@ impl<'a> Answer<'a> {
             output.line(format_args!(
                 "  in {program} {version}, released for {purpose} in log entry {entry}"
             ));
-            output.line(format_args!("    listed as {}: {}", path.display(), status.words()));
+            output.line(format_args!(
+                "    {} there; the release lists it as {}",
+                status.words(),
+                path.display()
+            ));
             if *status == Status::Suspended && findings.is_empty() {
                 output.line(format_args!("    {}", Disposition::Suspended.instruction()));
             }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::cli::{
     purge::published,
     releases::{Released, codes, copied},
-    support::{DONE, JOB_INTERVAL_MS, REFUSED, USAGE, names, program},
+    support::{DONE, JOB_INTERVAL_MS, REFUSED, USAGE, attestry, names, program},
 };
 
 /// Leaves litter at every level of a release; returns how many files and folders that is.
@@ -198,4 +198,15 @@ fn a_loose_file_is_suspended_as_soon_as_a_hold_is_placed() {
     assert_eq!(statuses(DONE), json!(["cleared", "cleared"]));
     scene.run("holly", &[&hold[..], &["--submission", &ids[1]]].concat()).exits(DONE);
     assert_eq!(statuses(REFUSED), json!(["cleared", "suspended"]));
+
+    // A later download lacks the held work, and that must not read as a recall.
+    let later = scene.at("later");
+    scene
+        .run("lab", &["release", "export", "pilot", "1.0", &later, "--skip-unavailable"])
+        .exits(DONE);
+    let caller = ["--server", &scene.url(), "--key", &scene.key("lab")];
+    let shown = attestry(&[&["check", &files[1], "--in", &later], &caller[..]].concat());
+    assert!(
+        shown.exits(REFUSED).stdout.contains("left out of your download because it is suspended")
+    );
 }
