@@ -104,7 +104,7 @@ struct Arguments {
     /// Print one JSON object instead of text.
     #[arg(long, global = true)]
     json: bool,
-    /// Name of the login to use, or to save with enroll and login. Default: ATTESTRY_LOGIN.
+    /// Named login to use or save. Default: ATTESTRY_LOGIN.
     #[arg(id = login::OPTION, short = 'a', long = "as", value_name = "LOGIN", global = true)]
     #[arg(value_parser = login::name_parser())]
     login: Option<LoginName>,

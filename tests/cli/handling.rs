@@ -9,6 +9,7 @@ use crate::cli::{
     releases::{Released, codes, copied},
     support::{DONE, JOB_INTERVAL_MS, REFUSED, USAGE, attestry, names, program},
 };
+use crate::support::wait::until;
 
 /// Leaves litter at every level of a release; returns how many files and folders that is.
 pub fn litter(release: &Path, ids: &[String; 2]) -> usize {
@@ -200,10 +201,10 @@ fn a_loose_file_is_suspended_as_soon_as_a_hold_is_placed() {
     assert_eq!(statuses(REFUSED), json!(["cleared", "suspended"]));
 
     // A later download lacks the held work, and that must not read as a recall.
+    let scene = scene.restarted();
     let later = scene.at("later");
-    scene
-        .run("lab", &["release", "export", "pilot", "1.0", &later, "--skip-unavailable"])
-        .exits(DONE);
+    let export = ["release", "export", "pilot", "1.0", &later, "--skip-unavailable"];
+    until("the logged suspension", || (scene.run("lab", &export).code == DONE).then_some(()));
     let caller = ["--server", &scene.url(), "--key", &scene.key("lab")];
     let shown = attestry(&[&["check", &files[1], "--in", &later], &caller[..]].concat());
     assert!(
