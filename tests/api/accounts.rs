@@ -56,7 +56,7 @@ async fn new_key(server: &Server, path: &str, code: &str, key: &Member, wrapped:
 }
 
 async fn stored(server: &Server, member: &Member) -> usize {
-    let accounts = server.service.ledger().accounts().unwrap();
+    let accounts = server.service.full_ledger().accounts();
     accounts.wrapped_keys_of(member.thumbprint()).await.unwrap().len()
 }
 
@@ -123,7 +123,7 @@ async fn a_wrapped_key_is_released_only_for_its_passkey_and_changed_only_by_its_
     by_passkey(&server, &wrapped).await.refused(NOT_FOUND);
     let listed = session.get(&server, WRAPPED).send().await.status(200).json();
     assert_eq!(listed.as_array().unwrap().len(), 9);
-    let accounts = server.service.ledger().accounts().unwrap();
+    let accounts = server.service.full_ledger().accounts();
     for record in accounts.wrapped_keys_of(ada.thumbprint()).await.unwrap() {
         assert!(!String::from_utf8_lossy(&record.sealed).contains(CIPHERTEXT));
     }

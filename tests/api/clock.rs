@@ -90,7 +90,8 @@ async fn service(
         Some(_) => LogSigners::read(&storage.log_keys()).unwrap(),
         None => LogSigners::create(&storage.log_keys(), &*entropy).unwrap(),
     };
-    let store = ledger.formats().unwrap();
+    let store: &dyn attestry_store::format::Formats =
+        attestry_store::ledger::Ledger::built_in(&*ledger).unwrap();
     if ledger.head().await.unwrap().is_none() {
         store.set_format_version(NEW_LOG_FORMAT.get()).await.unwrap();
     }

@@ -90,7 +90,7 @@ async fn stored(office: &Office, id: Uuid, memo: &[u8]) -> Work {
 }
 
 async fn notes(server: &Server, id: Uuid) -> Vec<attestry_store::clearance::notes::SealedNote> {
-    server.service.ledger().file_notes().unwrap().notes(id).await.unwrap()
+    server.service.full_ledger().file_notes().notes(id).await.unwrap()
 }
 
 #[tokio::test]

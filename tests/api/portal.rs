@@ -117,7 +117,7 @@ async fn signed(server: &Server, owner: &Member, id: Uuid) -> Work {
 
 /// Whether the vault still has the original of a job.
 async fn is_stored(server: &Server, id: Uuid, file: &[u8]) -> bool {
-    let draft = server.service.ledger().portal().unwrap().portal_draft(id).await.unwrap().unwrap();
+    let draft = server.service.full_ledger().portal().portal_draft(id).await.unwrap().unwrap();
     !server.service.vault().stored(draft.vault_id, &[Hash::of(file)]).await.unwrap().is_empty()
 }
 

@@ -251,7 +251,7 @@ async fn a_ledger_without_the_later_stores_still_logs_statements() {
     for is_minimal in [false, true] {
         let (workshop, mut client) = new_log().await;
         let bench = Bench::open_as(&workshop, is_minimal).await;
-        assert_eq!(bench.service.ledger().confidential().is_none(), is_minimal);
+        assert_eq!(bench.service.ledger().built_in().is_none(), is_minimal);
         assert_eq!(client.send(&bench.service, client.fresh(AT_ONCE)).await.len(), 0);
         client.require_kept(&bench.service).await;
         bench.close().await;

@@ -150,44 +150,8 @@ impl<L: Ledger> Ledger for FaultyLedger<L> {
         self.later_stores()?.notices()
     }
 
-    fn confidential(&self) -> Option<&dyn attestry_store::confidential::Confidential> {
-        self.later_stores()?.confidential()
-    }
-
-    fn directory(&self) -> Option<&dyn attestry_store::identity::directory::Directory> {
-        self.later_stores()?.directory()
-    }
-
-    fn portal(&self) -> Option<&dyn attestry_store::portal::Portal> {
-        self.later_stores()?.portal()
-    }
-
-    fn sign_ins(&self) -> Option<&dyn attestry_store::identity::sign_ins::SignIns> {
-        self.later_stores()?.sign_ins()
-    }
-
-    fn file_notes(&self) -> Option<&dyn attestry_store::clearance::notes::FileNotes> {
-        self.later_stores()?.file_notes()
-    }
-
-    fn claims_of_reviewers(&self) -> Option<&dyn attestry_store::clearance::claims::ReviewClaims> {
-        self.later_stores()?.claims_of_reviewers()
-    }
-
-    fn accounts(&self) -> Option<&dyn attestry_store::identity::accounts::Accounts> {
-        self.later_stores()?.accounts()
-    }
-
-    fn usage(&self) -> Option<&dyn attestry_store::usage::Usage> {
-        self.later_stores()?.usage()
-    }
-
-    fn formats(&self) -> Option<&dyn attestry_store::format::Formats> {
-        self.later_stores()?.formats()
-    }
-
-    fn governance(&self) -> Option<&dyn attestry_store::identity::governance::Governance> {
-        self.later_stores()?.governance()
+    fn built_in(&self) -> Option<&attestry_store::full::SqlLedger> {
+        self.later_stores()?.built_in()
     }
 
     fn legal(&self) -> &dyn Legal {

@@ -59,7 +59,7 @@ use attestry_service::{
     jobs::{Job, Runner, Tick},
     kernel::{genesis, policies::Policies},
 };
-use attestry_store::ledger::Ledger;
+use attestry_store::{full::FullLedger, ledger::Ledger};
 use attestry_vault::{Vault, VaultError, VaultParts, remove_unfinished};
 use attestry_web as web;
 
@@ -204,6 +204,7 @@ impl Application {
         policies: Arc<Policies>,
     ) -> Result<Service, StartError> {
         let ledger = stores.ledger();
+        let full = FullLedger::new(Arc::clone(&ledger));
         let clock: Arc<dyn Clock> = Arc::new(SystemClock);
         let entropy: Arc<dyn Entropy> = Arc::new(OsEntropy);
         let origin = origin(&*ledger, identity.origin.as_deref()).await?;
@@ -215,14 +216,11 @@ impl Application {
         let guard = backends.guard(storage, &origin)?;
         if ledger.head().await?.is_none() {
             first_start::begin(storage, &*guard)?;
-            if let Some((store, version)) = ledger.formats().zip(backends.new_log_format) {
-                store.set_format_version(version).await?;
+            if let Some(version) = backends.new_log_format {
+                full.formats().set_format_version(version).await?;
             }
         }
-        let policies = match ledger.formats() {
-            Some(store) => policies.for_format(store.format_version().await?),
-            None => policies,
-        };
+        let policies = policies.for_format(full.formats().format_version().await?);
         let log = Open {
             origin: origin.clone(),
             ledger: Arc::clone(&ledger),

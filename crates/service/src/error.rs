@@ -13,6 +13,7 @@ use attestry_proof::{
 };
 use attestry_store::{
     files::FilesError,
+    full::MissingStore,
     ledger::{Precondition, StoreError},
 };
 use attestry_vault::{KeysError, VaultError};
@@ -495,7 +496,7 @@ pub enum ServiceError {
     Log(LogError),
     /// The ledger failed.
     #[error(transparent)]
-    Store(#[from] StoreError),
+    Store(StoreError),
     /// The file tables failed.
     #[error(transparent)]
     Files(#[from] FilesError),
@@ -508,6 +509,15 @@ pub enum ServiceError {
     /// The service could not sign.
     #[error(transparent)]
     Sign(#[from] SignError),
+}
+
+impl From<StoreError> for ServiceError {
+    fn from(error: StoreError) -> Self {
+        match MissingStore::behind(&error) {
+            Some(missing) => Self::Malformed { what: "ledger", reason: missing.to_string() },
+            None => Self::Store(error),
+        }
+    }
 }
 
 impl ServiceError {

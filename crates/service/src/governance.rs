@@ -106,8 +106,7 @@ impl Service {
         &self,
         program: &str,
     ) -> Result<Option<ApprovalRequest>, ServiceError> {
-        let Some(store) = self.kernel.ledger.governance() else { return Ok(None) };
-        let requests = store.requests(program, self.kernel.now()).await?;
+        let requests = self.kernel.ledger.governance().requests(program, self.kernel.now()).await?;
         Ok(requests.into_iter().find(|it| it.act == ApprovedAct::DualControl))
     }
 
@@ -130,7 +129,7 @@ impl Service {
         program: &'a str,
     ) -> BoxFuture<'a, Result<usize, ServiceError>> {
         Box::pin(async move {
-            let invited = self.identity.directory()?.unused_invitations(program).await?;
+            let invited = self.kernel.ledger.directory().unused_invitations(program).await?;
             let open = invited.iter().filter(|it| it.is_open(self.kernel.now()));
             Ok(open.filter(|it| is_staff(it.invitation.roles.as_slice())).count())
         })
@@ -218,7 +217,7 @@ impl Service {
                 return Err(self.identity.refused_by_dual_control(Action::Invite, says.to_owned()));
             }
             self.notifications.cancel_grant(&request).await?;
-            Ok(self.identity.governance()?.remove_request(id).await?)
+            Ok(self.kernel.ledger.governance().remove_request(id).await?)
         })
     }
 
@@ -231,7 +230,7 @@ impl Service {
             ApprovedAct::Grant => return self.notifications.send_granted(&pending.request).await,
             ApprovedAct::DualControl => {
                 self.require_same_staff(&pending.request).await?;
-                self.identity.governance()?.end_shown_links(name).await?;
+                self.kernel.ledger.governance().end_shown_links(name).await?;
                 // An invitation could be used until now.
                 let staff = staff_digest(self.require_same_staff(&pending.request).await?);
                 let event = AdminEvent::DualControl { program, staff, approval };
@@ -246,7 +245,7 @@ impl Service {
                 self.legal.erase_person(officer, person).await?;
             }
         }
-        Ok(self.identity.governance()?.remove_request(*id).await?)
+        Ok(self.kernel.ledger.governance().remove_request(*id).await?)
     }
 
     async fn require_same_staff(
@@ -257,7 +256,7 @@ impl Service {
         if staff_digest(staff.iter().copied()).to_string() == request.subject {
             return Ok(staff);
         }
-        self.identity.governance()?.remove_request(request.id).await?;
+        self.kernel.ledger.governance().remove_request(request.id).await?;
         Err(not_possible(
             "the staff has changed since it was made; request dual control again".into(),
         ))

@@ -89,7 +89,7 @@ use attestry_connectors::raster::{OfficeProgram, PageDrawer};
 use attestry_log::Log;
 use attestry_platform::{clock::Clock, disk::Disk, entropy::Entropy, opaque::Opaque};
 use attestry_scrub::{ocr::Ocr, recognize::Recognizer};
-use attestry_store::ledger::Ledger;
+use attestry_store::{full::FullLedger, ledger::Ledger};
 use attestry_vault::Vault;
 
 use self::{
@@ -151,7 +151,8 @@ impl Service {
         entropy: Arc<dyn Entropy>,
         public_entries: bool,
     ) -> Self {
-        upgrade::encrypt_columns(&*ledger, &vault);
+        let ledger = FullLedger::new(ledger);
+        upgrade::encrypt_columns(&ledger, &vault);
         let kernel = Kernel::new(log, ledger, vault, policies, clock, entropy, public_entries);
         let transparency = TransparencyService::new(&kernel);
         let identity = IdentityService::new(&kernel);
@@ -254,6 +255,13 @@ impl Service {
     #[must_use]
     pub fn ledger(&self) -> &dyn Ledger {
         &*self.kernel.ledger
+    }
+
+    /// The ledger, with the stores that it may lack.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn full_ledger(&self) -> &FullLedger {
+        &self.kernel.ledger
     }
 
     /// Unix seconds.

@@ -24,6 +24,7 @@ use attestry_proof::{
     size::LeafIndex,
 };
 use attestry_store::{
+    full::FullLedger,
     identity::sessions::SessionMethod,
     ledger::{Candidate, Ledger},
 };
@@ -178,11 +179,11 @@ impl Service {
             return Ok(recovered);
         };
         let leaf: Hash = self.kernel.entry(LeafIndex(succession.size)).await?.leaf_hash;
-        Box::pin(crate::upgrade::convert(&*self.kernel.ledger, &self.kernel.vault)).await?;
+        Box::pin(crate::upgrade::convert(&self.kernel.ledger, &self.kernel.vault)).await?;
         self.use_restored_policies().await?;
         let needed = Feature::Succession.since();
         recovered.raised_format = Box::pin(self.kernel.raise_format(needed)).await?.map(|_| needed);
-        end_unlogged_access(&*self.kernel.ledger, self.kernel.now()).await?;
+        end_unlogged_access(&self.kernel.ledger, self.kernel.now()).await?;
         self.legal.complete_erasure_journal().await?;
         let mut doubtful =
             Doubtful { everything: !succession.journal_complete, ..Doubtful::default() };
@@ -231,7 +232,7 @@ impl Service {
 /// # Errors
 /// A failing store. It can be repeated.
 #[doc(hidden)]
-pub async fn end_unlogged_access(ledger: &dyn Ledger, now: i64) -> Result<(), ServiceError> {
+pub async fn end_unlogged_access(ledger: &FullLedger, now: i64) -> Result<(), ServiceError> {
     crate::portal::revoke_all_accounts(ledger).await?;
     let mut from = LeafIndex(0);
     loop {

@@ -110,7 +110,9 @@ impl Service {
                 self.plan_dual_control(&operator, FIRST_PROGRAM).await?;
             }
             let person = identity.known_person(FIRST_PROGRAM, &setup.administrator).await?;
-            for unused in identity.directory()?.unused_invitations(FIRST_PROGRAM).await? {
+            for unused in
+                identity.kernel.ledger.directory().unused_invitations(FIRST_PROGRAM).await?
+            {
                 if unused.invitation.person == Some(person) {
                     self.kernel.ledger.cancel_invitation(unused.invitation.code_digest).await?;
                 }

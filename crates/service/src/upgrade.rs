@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use attestry_store::{confidential::Converted, ledger::Ledger};
+use attestry_store::{confidential::Converted, full::FullLedger};
 use attestry_vault::{KeysError, Vault};
 
 use crate::{
@@ -14,10 +14,8 @@ use crate::{
 const PAGE: u32 = 256;
 
 /// Lets the ledger encrypt its columns under the vault's keys.
-pub(crate) fn encrypt_columns(ledger: &dyn Ledger, vault: &Vault) {
-    if let Some(store) = ledger.confidential() {
-        store.use_cipher(Arc::new(vault.clone()));
-    }
+pub(crate) fn encrypt_columns(ledger: &FullLedger, vault: &Vault) {
+    ledger.confidential().use_cipher(Arc::new(vault.clone()));
 }
 
 /// Converts what is left to convert. Run it before anything is served, and before a ledger is copied to a database
@@ -25,10 +23,10 @@ pub(crate) fn encrypt_columns(ledger: &dyn Ledger, vault: &Vault) {
 ///
 /// # Errors
 /// A failing ledger, keyring or key service.
-pub async fn convert(ledger: &dyn Ledger, vault: &Vault) -> Result<(), ServiceError> {
+pub async fn convert(ledger: &FullLedger, vault: &Vault) -> Result<(), ServiceError> {
     encrypt_columns(ledger, vault);
     vault.convert_keys().await?;
-    let Some(store) = ledger.confidential() else { return Ok(()) };
+    let store = ledger.confidential();
     let mut done = 0;
     loop {
         let page = store.unconverted(PAGE).await?;

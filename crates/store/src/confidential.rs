@@ -93,8 +93,8 @@ pub trait Confidential: Send + Sync {
     /// From now on, encrypts the sizes of manifests and the digests in cases and erasure orders.
     fn use_cipher(&self, cipher: Arc<dyn ColumnCipher>);
 
-    /// Appends a claim.
-    fn claim<'a>(&'a self, claim: &'a Claim) -> Answer<'a, ()>;
+    /// Appends a claim, and returns whether the store keeps claims.
+    fn claim<'a>(&'a self, claim: &'a Claim) -> Answer<'a, bool>;
 
     /// Claims of people who are not erased, with their numbers, at most `limit` after number `after`. A claim never
     /// appears before one that was already returned.

@@ -447,63 +447,9 @@ pub trait Ledger: Send + Sync {
         None
     }
 
-    /// Encryption of single columns, if the ledger offers it.
+    /// The built-in ledger, which has the stores that no released trait offers. See [`crate::full`].
     #[doc(hidden)]
-    fn confidential(&self) -> Option<&dyn crate::confidential::Confidential> {
-        None
-    }
-
-    /// Invitees and members in bulk, if the ledger offers it.
-    #[doc(hidden)]
-    fn directory(&self) -> Option<&dyn crate::identity::directory::Directory> {
-        None
-    }
-
-    /// Service accounts and their drafts, if the ledger supports them.
-    #[doc(hidden)]
-    fn portal(&self) -> Option<&dyn crate::portal::Portal> {
-        None
-    }
-
-    /// Sign-ins through the identity provider, if the ledger keeps them.
-    #[doc(hidden)]
-    fn sign_ins(&self) -> Option<&dyn crate::identity::sign_ins::SignIns> {
-        None
-    }
-
-    /// Notes on files, if the ledger offers them.
-    #[doc(hidden)]
-    fn file_notes(&self) -> Option<&dyn crate::clearance::notes::FileNotes> {
-        None
-    }
-
-    /// Reviewers' claims, if the ledger offers them.
-    #[doc(hidden)]
-    fn claims_of_reviewers(&self) -> Option<&dyn crate::clearance::claims::ReviewClaims> {
-        None
-    }
-
-    /// Wrapped signing keys and recovery requests. Without this port, members keep their keys in files.
-    #[doc(hidden)]
-    fn accounts(&self) -> Option<&dyn crate::identity::accounts::Accounts> {
-        None
-    }
-
-    /// What members store; `None` if this ledger cannot tell.
-    #[doc(hidden)]
-    fn usage(&self) -> Option<&dyn crate::usage::Usage> {
-        None
-    }
-
-    /// The format version; `None` if this ledger does not store one, and so has the latest.
-    #[doc(hidden)]
-    fn formats(&self) -> Option<&dyn crate::format::Formats> {
-        None
-    }
-
-    /// Approvals under dual control; `None` if this ledger does not store them.
-    #[doc(hidden)]
-    fn governance(&self) -> Option<&dyn crate::identity::governance::Governance> {
+    fn built_in(&self) -> Option<&crate::full::SqlLedger> {
         None
     }
 

@@ -16,6 +16,8 @@ pub mod fence;
 pub mod files;
 #[doc(hidden)]
 pub mod format;
+#[doc(hidden)]
+pub mod full;
 pub mod identity;
 #[doc(hidden)]
 pub mod inspect;

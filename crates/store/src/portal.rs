@@ -164,10 +164,7 @@ pub trait Portal: Send + Sync {
     ) -> Answer<'_, (attestry_proof::key::Thumbprint, u64)>;
 
     /// The key that issued an account's token, unless the token is older than that record.
-    #[doc(hidden)]
-    fn issuer_of(&self, account: Uuid) -> Answer<'_, Option<attestry_proof::key::Thumbprint>> {
-        Box::pin(async move { Ok(Some(self.inviter_for(account, i64::MAX).await?.0)) })
-    }
+    fn issuer_of(&self, account: Uuid) -> Answer<'_, Option<attestry_proof::key::Thumbprint>>;
 
     /// The code digests of a person's unused invitations.
     fn invitations_to(&self, person: Uuid) -> Answer<'_, Vec<Hash>>;

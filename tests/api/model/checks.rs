@@ -57,7 +57,15 @@ impl World {
             self.compare_lost_copy(it, &it.copies[0]).await?;
         }
         for (at, it) in self.facts.drafts.iter().enumerate() {
-            let draft = ledger.portal().unwrap().portal_draft(it.id).await.unwrap().unwrap();
+            let draft = self
+                .server
+                .service
+                .full_ledger()
+                .portal()
+                .portal_draft(it.id)
+                .await
+                .unwrap()
+                .unwrap();
             let is_stored = self.is_stored(draft.vault_id, it.file).await;
             same(&format!("draft {at} is stored"), &is_stored, &it.is_stored)?;
             for (program, office) in self.offices.iter().enumerate() {
@@ -177,7 +185,7 @@ impl World {
     /// The notes on a file last exactly as long as the file, and a reviewer reads them only where they may read the file.
     async fn compare_notes(&self, it: &Submission) -> Checked {
         let (service, id) = (&self.server.service, it.work.id);
-        let notes = service.ledger().file_notes().unwrap().notes(id).await.unwrap();
+        let notes = service.full_ledger().file_notes().notes(id).await.unwrap();
         let keys = service.vault().note_keys(id).await.unwrap();
         let opened =
             notes.iter().map(|it| keys.open(it.file, it.since.0, &it.sealed).ok().map(|it| it.0));
@@ -318,7 +326,7 @@ impl World {
     }
 
     pub async fn withdrawal_case(&self, submission: Uuid) -> Option<Uuid> {
-        let inventory = self.server.service.ledger().legal().inventory().unwrap();
+        let inventory = self.server.service.full_ledger().inventory();
         let cases = inventory.withdrawal_cases(submission).await.unwrap();
         cases
             .iter()

@@ -251,9 +251,8 @@ async fn a_restore_keeps_suspensions_and_the_requirement_and_an_erasure_removes_
     let is_stored = async || {
         server
             .service
-            .ledger()
+            .full_ledger()
             .sign_ins()
-            .unwrap()
             .last_sign_in(person, "pilot")
             .await
             .unwrap()

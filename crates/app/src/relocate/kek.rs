@@ -8,6 +8,7 @@ use std::{
 
 use attestry_platform::entropy::OsEntropy;
 use attestry_service::upgrade::convert;
+use attestry_store::full::FullLedger;
 use attestry_vault::{KekError, KeyEncryption, Vault, VaultParts, move_root};
 use object_store::memory::InMemory;
 
@@ -111,7 +112,7 @@ pub(crate) async fn upgrade_sqlite(storage: &Storage) -> Result<(), DatabaseErro
 
 async fn upgrade(stores: &Stores, parts: VaultParts) -> Result<(), DatabaseError> {
     let vault = Vault::open(parts).await.map_err(StartError::from)?;
-    Ok(convert(&*stores.ledger(), &vault).await.map_err(StartError::from)?)
+    Ok(convert(&FullLedger::new(stores.ledger()), &vault).await.map_err(StartError::from)?)
 }
 
 /// No object is touched here.

@@ -13,7 +13,10 @@ use attestry_proof::{
     size::LeafIndex,
 };
 use attestry_service::recovery::Safeguards;
-use attestry_store::ledger::{Head, Ledger, StoreError};
+use attestry_store::{
+    full::FullLedger,
+    ledger::{Head, Ledger, StoreError},
+};
 
 use super::{Request, guard_failure};
 
@@ -45,16 +48,13 @@ pub(super) fn read_safeguards(guard: Option<&dyn Guard>) -> Result<Safeguards, F
 /// The succession, not yet signed, that the log needs and the operator has confirmed; `None` if it needs none.
 pub(super) async fn plan(
     request: &Request<'_>,
-    (ledger, first): (&dyn Ledger, &str),
+    (ledger, first): (&FullLedger, &str),
     guard: Option<&dyn Guard>,
     signers: &LogSigners,
 ) -> Result<Option<Succession>, Failure> {
     let head = ledger.head().await.map_err(Failure::service)?;
     let head = head.ok_or_else(|| Failure::refused("the ledger has no entries"))?;
-    let version = match ledger.formats() {
-        Some(store) => store.format_version().await.map_err(Failure::service)?,
-        None => FormatVersion::LATEST,
-    };
+    let version = ledger.formats().format_version().await.map_err(Failure::service)?;
     if request.wants_new_keys {
         version.require(Feature::NewKeys).map_err(|error| {
             Failure::refused(format!(

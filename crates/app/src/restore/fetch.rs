@@ -6,6 +6,7 @@ use std::{fs, io, path::PathBuf};
 use attestry_client::failure::Failure;
 use attestry_log::guard::DirectoryLock;
 use attestry_platform::keys::LogSigners;
+use attestry_store::full::FullLedger;
 use attestry_store::{
     postgres::{Contents, Database},
     sqlite::ledger::SqliteLedger,
@@ -120,9 +121,10 @@ async fn verify(
     let has_vault = stores::require_own_buckets(backends, &backup.signers).await?;
     let guard = find_guard(storage, backends, &backup.first_origin)?;
     stores::require_idle(storage, backends).await?;
-    let ledger = SqliteLedger::open(&storage.ledger()).await.map_err(Failure::refused)?;
+    let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await.map_err(Failure::refused)?);
+    let full = FullLedger::new(ledger.clone());
     let planned =
-        plan(request, (&ledger, &backup.first_origin), guard.as_deref(), &backup.signers).await;
+        plan(request, (&full, &backup.first_origin), guard.as_deref(), &backup.signers).await;
     ledger.close().await;
     let ends_log = planned?.is_some();
     let has_guard = guard.is_some_and(|guard| matches!(guard.read(), Ok(Some(_))));

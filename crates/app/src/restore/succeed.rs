@@ -18,7 +18,10 @@ use attestry_service::{
     Service,
     recovery::{Recovered, end_unlogged_access, succession_entry, succession_entry_with_new_keys},
 };
-use attestry_store::ledger::{Head, Ledger};
+use attestry_store::{
+    full::FullLedger,
+    ledger::{Head, Ledger},
+};
 
 use super::{
     Request, Restored,
@@ -73,7 +76,7 @@ pub(super) async fn run(
     stores: &mut Stores,
     progress: &mut Progress,
 ) -> Result<Restored, Failure> {
-    let (storage, ledger) = (request.storage, stores.ledger());
+    let (storage, ledger) = (request.storage, FullLedger::new(stores.ledger()));
     let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::usage)?;
     let first = origin(&*ledger, None).await.map_err(Failure::refused)?;
     let before = lineage::read(&*ledger).await.map_err(Failure::refused)?;
@@ -91,12 +94,11 @@ pub(super) async fn run(
         }
         require_named(request, backends, ended_guard)?;
     } else {
-        let Some(succession) =
-            plan(request, (&*ledger, &first), guard.as_deref(), &signers).await?
+        let Some(succession) = plan(request, (&ledger, &first), guard.as_deref(), &signers).await?
         else {
             if backup.is_some() {
                 let now = SystemClock.now().timestamp();
-                end_unlogged_access(&*ledger, now).await.map_err(unfinished)?;
+                end_unlogged_access(&ledger, now).await.map_err(unfinished)?;
             }
             let (origin, entries) = (current.to_owned(), head(&*ledger).await?.size.0);
             return Ok(Restored {

@@ -141,11 +141,10 @@ impl ClearanceService {
 
     /// Decides about submissions whose flags changed. What fails stays due.
     pub(crate) async fn decide_again(&self, mut submissions: Vec<Uuid>) {
-        let Some(store) = self.intake.duplicates() else { return };
         while let Some(submission) = submissions.pop() {
             let decide = async {
                 // Made due during its turn: a decision that began before the change would mark it as done.
-                store.decide_again(submission).await?;
+                self.kernel.ledger.duplicates().decide_again(submission).await?;
                 self.decide_if_due(submission).await
             };
             let more = self.in_turn(submission, Box::pin(decide)).await;

@@ -36,9 +36,15 @@ impl ClearanceService {
         limit: u32,
     ) -> Result<Vec<SubmissionRecord>, ServiceError> {
         self.kernel.authorize(Some(caller), Action::ListSubmissions, Thing::Program(program))?;
-        let Some(store) = self.kernel.ledger.legal().persons() else { return Ok(Vec::new()) };
         let mut records = Vec::new();
-        for page in store.accepted_by_revoked(program, before, limit).await?.chunks(PAGE as usize) {
+        for page in self
+            .kernel
+            .ledger
+            .persons()
+            .accepted_by_revoked(program, before, limit)
+            .await?
+            .chunks(PAGE as usize)
+        {
             records.extend(self.kernel.ledger.people().submissions_among(page).await?);
         }
         Ok(records)
@@ -56,14 +62,14 @@ impl ClearanceService {
         takes_over: bool,
     ) -> Result<Option<i64>, ServiceError> {
         let (record, _) = self.kernel.submission_for(caller, Action::SendBack, submission).await?;
-        let claims = self.kernel.ledger.claims_of_reviewers();
-        let Some(claims) = claims.filter(|_| record.current_review().is_none()) else {
+        if record.current_review().is_some() {
             return Ok(None);
-        };
+        }
         let (reviewer, now) = (caller.key.thumbprint(), self.kernel.now());
         let claim = ReviewClaim { reviewer, expires_at: now + CLAIM_SECONDS };
         let yield_after = if takes_over { i64::MAX } else { now };
-        let held = claims.claim_review(submission, claim, yield_after).await?;
+        let held =
+            self.kernel.ledger.review_claims().claim_review(submission, claim, yield_after).await?;
         Ok((held.reviewer != reviewer).then_some(held.expires_at))
     }
 
@@ -79,10 +85,10 @@ impl ClearanceService {
     ) -> Result<Option<Uuid>, ServiceError> {
         let program = Thing::Program(&caller.program);
         self.kernel.authorize(Some(caller), Action::ListSubmissions, program)?;
-        let claims = self.kernel.ledger.claims_of_reviewers();
-        let Some(claims) = claims.filter(|_| caller.roles.contains(Role::Reviewer)) else {
+        if !caller.roles.contains(Role::Reviewer) {
             return Ok(None);
-        };
+        }
+        let claims = self.kernel.ledger.review_claims();
         let (reviewer, now) = (caller.key.thumbprint(), self.kernel.now());
         claims.release_review(after.unwrap_or_default(), reviewer, now).await?;
         let mut starts = vec![LeafIndex(0)];
@@ -118,10 +124,10 @@ impl ClearanceService {
     ) -> Result<BTreeSet<Uuid>, ServiceError> {
         let program = Thing::Program(&caller.program);
         self.kernel.authorize(Some(caller), Action::ListSubmissions, program)?;
-        let Some(claims) = self.kernel.ledger.claims_of_reviewers() else {
-            return Ok(BTreeSet::new());
-        };
-        let (own, held) = (caller.key.thumbprint(), claims.review_claims(self.kernel.now()).await?);
+        let (own, held) = (
+            caller.key.thumbprint(),
+            self.kernel.ledger.review_claims().review_claims(self.kernel.now()).await?,
+        );
         Ok(held.into_iter().filter(|(_, reviewer)| *reviewer != own).map(|(id, _)| id).collect())
     }
 }

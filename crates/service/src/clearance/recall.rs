@@ -53,11 +53,11 @@ impl ClearanceService {
         &self,
         record: &SubmissionRecord,
     ) -> Result<RecallDue, ServiceError> {
-        let (Some(store), Some(_)) = (self.kernel.ledger.releases().recalls(), record.published)
-        else {
+        if record.published.is_none() {
             return Ok(RecallDue::default());
-        };
-        let (submission, released) = (record.id, store.released_for(record.id).await?);
+        }
+        let submission = record.id;
+        let released = self.kernel.ledger.recalls().released_for(submission).await?;
         if released.is_empty() {
             return Ok(RecallDue::default());
         }
@@ -121,8 +121,8 @@ impl ClearanceService {
         &self,
         submission: Uuid,
     ) -> Result<Option<Vec<ReleasedVersion>>, ServiceError> {
-        let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(None) };
-        let Some(mut versions) = store.versions_released(submission).await? else {
+        let Some(mut versions) = self.kernel.ledger.recalls().versions_released(submission).await?
+        else {
             return Ok(None);
         };
         let erased = self.kernel.statements_about(submission).await?.erased_files;
@@ -144,15 +144,14 @@ impl ClearanceService {
         submission: Uuid,
         release: &ReleaseRecord,
     ) -> Result<Option<Disposition>, ServiceError> {
-        let store = self.kernel.ledger.releases().recalls().and_then(|it| it.deferrals());
-        let (Some(Disposition::Recalled), Some(store)) = (published, store) else {
+        if published != Some(Disposition::Recalled) {
             return Ok(published);
-        };
+        }
         let record = self.kernel.ledger.submission(submission).await?;
         let Some(record) = record.filter(|it| !it.lifecycle().is_final()) else {
             return Ok(published);
         };
-        let is_spared = store.is_spared((submission, release.id)).await?
+        let is_spared = self.kernel.ledger.deferrals().is_spared((submission, release.id)).await?
             && self
                 .kernel
                 .statements_about(submission)
@@ -195,8 +194,10 @@ impl ClearanceService {
         submission: Uuid,
         before: LeafIndex,
     ) -> Result<Option<Announcement<Status>>, ServiceError> {
-        let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(None) };
-        let Some(bytes) = store.status_before(submission, before).await? else { return Ok(None) };
+        let Some(bytes) = self.kernel.ledger.recalls().status_before(submission, before).await?
+        else {
+            return Ok(None);
+        };
         Ok(match Payload::parse(&bytes, false)? {
             Payload::Status(said) => Some(self.kernel.exact_status(said).await?),
             _ => None,

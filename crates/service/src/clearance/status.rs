@@ -82,7 +82,7 @@ impl ClearanceService {
     /// Publishes a page of changes between suspended and recalled; answers whether there may be more. With a `hold`, only
     /// those under it, which then do not wait behind a large erasure.
     pub(crate) async fn check_statuses(&self, hold: Option<Uuid>) -> Result<bool, ServiceError> {
-        let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(false) };
+        let store = self.kernel.ledger.recalls();
         let requests = match hold {
             Some(hold) => store.status_checks_under(hold, CHECKS_PAGE).await?,
             None => store.status_checks(CHECKS_PAGE).await?,

@@ -101,7 +101,7 @@ impl IdentityService {
             created_at,
             expires_at: created_at + seconds,
         };
-        Ok(self.accounts()?.add_link(link, LINKS_PER_HOUR_MAX).await?.then_some(code))
+        Ok(self.kernel.ledger.accounts().add_link(link, LINKS_PER_HOUR_MAX).await?.then_some(code))
     }
 
     /// The code of a link that an officer passes to a member who cannot use e-mail to recover.
@@ -132,11 +132,16 @@ impl IdentityService {
 
     /// The link with this code, if it is unused and has not expired. Reading it does not spend it.
     pub(super) async fn account_link(&self, code: &str) -> Result<LinkRecord, ServiceError> {
-        self.accounts()?.open_link(code_digest(code), self.kernel.now()).await?.ok_or_else(no_link)
+        self.kernel
+            .ledger
+            .accounts()
+            .open_link(code_digest(code), self.kernel.now())
+            .await?
+            .ok_or_else(no_link)
     }
 
     pub(super) async fn spend_link(&self, link: &LinkRecord) -> Result<(), ServiceError> {
-        match self.accounts()?.spend_link(link.code_digest, self.kernel.now()).await? {
+        match self.kernel.ledger.accounts().spend_link(link.code_digest, self.kernel.now()).await? {
             true => Ok(()),
             false => Err(no_link()),
         }

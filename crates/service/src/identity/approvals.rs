@@ -92,13 +92,6 @@ pub(crate) fn unchanged(key: &KeyRecord) -> Precondition {
 }
 
 impl IdentityService {
-    pub(crate) fn governance(&self) -> Result<&dyn Governance, ServiceError> {
-        self.kernel.ledger.governance().ok_or_else(|| ServiceError::NotFound {
-            what: "storage for approvals",
-            id: "in this ledger".to_owned(),
-        })
-    }
-
     pub(crate) fn refused_by_dual_control(&self, action: Action, says: String) -> ServiceError {
         let (bundle, rules) = (self.kernel.policies().digest(), vec![DUAL_CONTROL_RULE.to_owned()]);
         ServiceError::Forbidden(Box::new(Refusal { action, bundle, rules, says }))
@@ -148,7 +141,7 @@ impl IdentityService {
         &self,
         program: &str,
     ) -> Result<Vec<ApprovalRequest>, ServiceError> {
-        Ok(self.governance()?.requests(program, self.kernel.now()).await?)
+        Ok(self.kernel.ledger.governance().requests(program, self.kernel.now()).await?)
     }
 
     /// The open request for this act, or a new one. The flag says whether it is new.
@@ -166,7 +159,7 @@ impl IdentityService {
             if known.subject == subject && known.by_operator == by_operator {
                 return Ok((self.pending(known).await?, false));
             }
-            self.governance()?.remove_request(known.id).await?;
+            self.kernel.ledger.governance().remove_request(known.id).await?;
         }
         if is_full && !by_operator {
             let reason = format!(
@@ -185,7 +178,7 @@ impl IdentityService {
             by_operator,
             expires_at: now + REQUEST_DAYS * 24 * 3600,
         };
-        self.governance()?.add_request(&request, now).await?;
+        self.kernel.ledger.governance().add_request(&request, now).await?;
         Ok((Pending { request, signed: Vec::new() }, true))
     }
 
@@ -209,7 +202,7 @@ impl IdentityService {
     pub(crate) async fn pending(&self, request: ApprovalRequest) -> Result<Pending, ServiceError> {
         let (message, mut mailboxes) = (self.to_be_signed(&request), Vec::new());
         let mut signed = Vec::new();
-        for (signer, signature) in self.governance()?.signatures(request.id).await? {
+        for (signer, signature) in self.kernel.ledger.governance().signatures(request.id).await? {
             // Not the cached record: a signature ends with its key.
             let Some(key) = self.kernel.ledger.key(signer).await? else { continue };
             let signature = KeySignature { public_key: KeyBytes(key.key), signature };
@@ -276,7 +269,11 @@ impl IdentityService {
             let reason = "it is not your key's signature over this request".to_owned();
             return Err(ServiceError::Malformed { what: "the signature", reason });
         }
-        self.governance()?.add_signature(request.id, signed.signer(), signature).await?;
+        self.kernel
+            .ledger
+            .governance()
+            .add_signature(request.id, signed.signer(), signature)
+            .await?;
         self.pending(request).await
     }
 

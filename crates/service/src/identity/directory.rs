@@ -98,19 +98,12 @@ pub enum Filter<'a> {
 }
 
 impl IdentityService {
-    pub(crate) fn directory(&self) -> Result<&dyn Directory, ServiceError> {
-        self.kernel.ledger.directory().ok_or_else(|| ServiceError::Malformed {
-            what: "ledger",
-            reason: "it does not support lists of people".into(),
-        })
-    }
-
     /// The people of a program, without their details.
     pub(super) async fn standings(
         &self,
         program: &str,
     ) -> Result<HashMap<Uuid, Person>, ServiceError> {
-        let (directory, now) = (self.directory()?, self.kernel.now());
+        let (directory, now) = (self.kernel.ledger.directory(), self.kernel.now());
         let mut people: HashMap<Uuid, Person> = HashMap::new();
         for key in directory.keys(program).await? {
             let Some(id) = key.person else { continue };
@@ -154,7 +147,7 @@ impl IdentityService {
         is_match: &(dyn Fn(&Invitee) -> bool + Sync),
     ) -> Result<Vec<Person>, ServiceError> {
         let mut found = Vec::new();
-        let sealed = self.directory()?.persons(program).await?;
+        let sealed = self.kernel.ledger.directory().persons(program).await?;
         for page in sealed.chunks(KEYS_PAGE) {
             let ids: BTreeSet<Uuid> = page.iter().map(|it| it.id).collect();
             self.kernel.vault.remember_keys(&ids).await?;
@@ -207,7 +200,7 @@ impl IdentityService {
             }
             Filter::At(standing) => people.retain(|person| person.standing == standing),
             Filter::NoSubmission => {
-                let stages = self.directory()?.stages(&caller.program).await?;
+                let stages = self.kernel.ledger.directory().stages(&caller.program).await?;
                 let owners: BTreeSet<Thumbprint> = stages.into_iter().map(|(key, _)| key).collect();
                 people.retain(|person| {
                     let has_work = person.keys.iter().any(|key| owners.contains(key));
@@ -226,7 +219,7 @@ impl IdentityService {
             sealed.push((*person, self.seal_profile(*person, id).await?));
         }
         if !sealed.is_empty() {
-            self.directory()?.set_external_ids(&sealed).await?;
+            self.kernel.ledger.directory().set_external_ids(&sealed).await?;
         }
         Ok(())
     }

@@ -190,13 +190,12 @@ impl IdentityService {
 
     /// Deletes the request that a member made for an invitation.
     pub(super) async fn withdraw_grant(&self, invitation: &Invitation) -> Result<(), ServiceError> {
-        let Some(store) = self.kernel.ledger.governance() else { return Ok(()) };
         for request in self.requests(&invitation.program).await? {
             if request.act == ApprovedAct::Grant
                 && request.person == invitation.person
                 && !request.by_operator
             {
-                store.remove_request(request.id).await?;
+                self.kernel.ledger.governance().remove_request(request.id).await?;
             }
         }
         Ok(())
@@ -362,7 +361,7 @@ impl IdentityService {
         }
         self.kernel.forget_key(thumbprint);
         if let Some(grant) = grant {
-            self.governance()?.remove_request(grant.request.id).await?;
+            self.kernel.ledger.governance().remove_request(grant.request.id).await?;
         }
         Ok(((*self.kernel.key(thumbprint).await?).clone(), logged))
     }

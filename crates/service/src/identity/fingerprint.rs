@@ -99,23 +99,21 @@ impl IdentityService {
         fingerprint: Hash,
         person: Uuid,
     ) -> Result<Hash, ServiceError> {
-        let Some(store) = self.kernel.ledger.confidential() else { return Ok(fingerprint) };
         let key = self.kernel.vault.submission_key(person).await?;
         let (own, claim) = claim_of(&self.kernel.vault, (person, &key), fingerprint)?;
-        store.claim(&claim).await?;
+        if !self.kernel.ledger.confidential().claim(&claim).await? {
+            return Ok(fingerprint);
+        }
         let alias = self.alias(fingerprint).await?;
         // The fingerprint comes back if the person was erased meanwhile, and must not be stored.
         Ok(if alias == fingerprint { own } else { alias })
     }
 
     async fn claimants(&self, fingerprints: &[Hash]) -> Result<Vec<Vec<Uuid>>, ServiceError> {
-        let Some(store) = self.kernel.ledger.confidential() else {
-            return Ok(vec![Vec::new(); fingerprints.len()]);
-        };
         let vault = &self.kernel.vault;
         let mut read = self.claims.0.lock().await;
         loop {
-            let page = store.claims(read.last, PAGE).await?;
+            let page = self.kernel.ledger.confidential().claims(read.last, PAGE).await?;
             if page.is_empty() {
                 let of = |it: &Hash| read.claimants.get(it).cloned().unwrap_or_default();
                 return Ok(fingerprints.iter().map(of).collect());

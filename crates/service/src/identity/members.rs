@@ -113,7 +113,7 @@ impl IdentityService {
     }
 
     async fn add_people(&self, new: &[(Uuid, Hash, &PersonProfile)]) -> Result<(), ServiceError> {
-        let (vault, directory) = (&self.kernel.vault, self.directory()?);
+        let (vault, directory) = (&self.kernel.vault, self.kernel.ledger.directory());
         // Keys that are created concurrently share a commit.
         let keys: Vec<_> = new.iter().map(|(id, ..)| vault.submission_key(*id)).collect();
         let (mut persons, mut claims, mut fingerprints) = (Vec::new(), Vec::new(), Vec::new());
@@ -137,7 +137,7 @@ impl IdentityService {
 
     async fn persons_at(&self, fingerprints: &[Hash]) -> Result<Vec<Option<Uuid>>, ServiceError> {
         let aliases = self.aliases(fingerprints).await?;
-        let known = self.directory()?.persons_at(&aliases).await?;
+        let known = self.kernel.ledger.directory().persons_at(&aliases).await?;
         let known: BTreeMap<Hash, Uuid> = known.into_iter().collect();
         Ok(aliases.iter().map(|alias| known.get(alias).copied()).collect())
     }

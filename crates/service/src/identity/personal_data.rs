@@ -67,7 +67,7 @@ impl IdentityService {
         let mut programs: BTreeSet<&str> = keys.iter().map(|key| key.program.as_str()).collect();
         let (mut person, mut covered) = (Person::default(), Vec::new());
         // Someone who was only invited has no key yet.
-        let listed = self.directory()?.persons(&officer.program).await?;
+        let listed = self.kernel.ledger.directory().persons(&officer.program).await?;
         if let Some(sealed) = listed.iter().find(|sealed| sealed.id == id) {
             programs.insert(&officer.program);
             if let Some(external_id) = &sealed.external_id {
@@ -110,11 +110,9 @@ impl IdentityService {
         let logged = ledger.committed_at(&entries).await?;
         let logged = |at: usize| time(logged.get(at).copied().flatten().unwrap_or_default() / 1000);
         let mut copies = Vec::new();
-        if let Some(accounts) = ledger.accounts() {
-            for copy in accounts.wrapped_keys_of(id).await? {
-                let unlocked_by = if copy.is_passkey { "passkey" } else { "passphrase" };
-                copies.push((unlocked_by, time(copy.created_at)?));
-            }
+        for copy in ledger.accounts().wrapped_keys_of(id).await? {
+            let unlocked_by = if copy.is_passkey { "passkey" } else { "passphrase" };
+            copies.push((unlocked_by, time(copy.created_at)?));
         }
         let sessions = ledger.sessions().sessions_of(id, self.moment()).await?;
         Ok(Key {

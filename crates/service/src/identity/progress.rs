@@ -93,7 +93,7 @@ impl IdentityService {
     ) -> Result<Progress, ServiceError> {
         self.kernel.authorize(Some(caller), Action::Invite, Thing::Program(program))?;
         self.require_program(program).await?;
-        let directory = self.directory()?;
+        let directory = self.kernel.ledger.directory();
         let idle_since = self.kernel.now() - STUCK_AFTER_DAYS * 24 * 3600;
         let (stages, backlog) = futures_util::future::try_join(
             directory.stages(program),

@@ -90,13 +90,16 @@ impl IdentityService {
             record = self.kernel.key(earlier.0).await?;
         };
         let invitation = entry.invitation();
-        let inviter = match (invitation, self.kernel.ledger.directory()) {
-            (Some(invitation), _) => invitation.by.map(|key| key.0),
-            (None, Some(store)) => store
-                .used_invitation(record.key.thumbprint(), record.person)
-                .await?
-                .and_then(|it| it.inviter),
-            (None, None) => None,
+        let inviter = match invitation {
+            Some(invitation) => invitation.by.map(|key| key.0),
+            None => {
+                let used = self
+                    .kernel
+                    .ledger
+                    .directory()
+                    .used_invitation(record.key.thumbprint(), record.person);
+                used.await?.and_then(|it| it.inviter)
+            }
         };
         let mut names = Vec::new();
         let approval = invitation.and_then(|it| it.approval.as_ref());
@@ -131,7 +134,6 @@ impl IdentityService {
         &self,
         invitation: &Invitation,
     ) -> Result<Option<LinkRoute>, ServiceError> {
-        let Some(store) = self.kernel.ledger.governance() else { return Ok(None) };
-        Ok(store.route(invitation.code_digest).await?)
+        Ok(self.kernel.ledger.governance().route(invitation.code_digest).await?)
     }
 }

@@ -29,9 +29,7 @@ impl IdentityService {
         let mut is_first_link = people.is_empty();
         for key in keys.iter().filter(|key| key.revoked.is_none()) {
             is_first_link &= !self.kernel.restrictions.is_suspended(key);
-            if let Some(store) = ledger.sign_ins() {
-                is_first_link &= store.last_sign_in(known, &key.program).await?.is_none();
-            }
+            is_first_link &= ledger.sign_ins().last_sign_in(known, &key.program).await?.is_none();
         }
         // Otherwise a colleague's account could reinstate a leaver's key.
         if !is_first_link && !self.has_address_of(known, identity, people.first().copied()).await? {

@@ -112,13 +112,12 @@ impl IdentityService {
 
     /// Refuses files that would take the key's holder past the limit in its program.
     async fn admit_bytes(&self, key: &KeyRecord, bytes: u64) -> Result<(), ServiceError> {
-        let Some(store) =
-            self.kernel.ledger.usage().filter(|_| self.kernel.quotas().stored_bytes.is_some())
-        else {
+        if self.kernel.quotas().stored_bytes.is_none() {
             return Ok(());
-        };
+        }
         let holder = Holder::new(&key.program, self.quota_holder(key).await?.0.as_bytes());
-        let stored = async { Ok(store.bytes_of_holder(key.key.thumbprint()).await?) };
+        let usage = self.kernel.ledger.usage();
+        let stored = async { Ok(usage.bytes_of_holder(key.key.thumbprint()).await?) };
         self.kernel.count_storage(holder, bytes, stored).await
     }
 }

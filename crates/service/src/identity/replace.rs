@@ -73,7 +73,7 @@ impl IdentityService {
             requested_at,
             expires_at: requested_at + RECOVERY_DAYS * 24 * 3600,
         };
-        self.accounts()?.put_recovery(request).await?;
+        self.kernel.ledger.accounts().put_recovery(request).await?;
         Ok(request)
     }
 
@@ -90,8 +90,7 @@ impl IdentityService {
     }
 
     async fn open_recoveries(&self) -> Result<Vec<RecoveryRecord>, ServiceError> {
-        let Some(accounts) = self.kernel.ledger.accounts() else { return Ok(Vec::new()) };
-        Ok(accounts.recoveries(self.kernel.now()).await?)
+        Ok(self.kernel.ledger.accounts().recoveries(self.kernel.now()).await?)
     }
 
     /// Deletes a request. Deleting it again is no error.
@@ -103,7 +102,7 @@ impl IdentityService {
     ) -> Result<(), ServiceError> {
         let record = self.kernel.key(lost).await?;
         self.kernel.authorize(Some(caller), Action::ApproveKey, Thing::Key(&record))?;
-        self.accounts()?.remove_recovery(lost, replacement).await?;
+        self.kernel.ledger.accounts().remove_recovery(lost, replacement).await?;
         Ok(())
     }
 
@@ -122,7 +121,7 @@ impl IdentityService {
             }
             Err(error) => return Err(error),
         };
-        Ok(self.accounts()?.remove_recovery(lost, to).await? && is_replaced)
+        Ok(self.kernel.ledger.accounts().remove_recovery(lost, to).await? && is_replaced)
     }
 
     /// Refuses a replacement that lacks approvals, without writing anything.

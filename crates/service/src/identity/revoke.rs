@@ -113,8 +113,8 @@ impl IdentityService {
     }
 
     async fn end_recoveries(&self, record: &KeyRecord) -> Result<(), ServiceError> {
-        if let (Some(store), Some(person)) = (self.kernel.ledger.governance(), record.person) {
-            store.end_recoveries(person).await?;
+        if let Some(person) = record.person {
+            self.kernel.ledger.governance().end_recoveries(person).await?;
         }
         Ok(())
     }

@@ -130,12 +130,17 @@ impl IdentityService {
         {
             let mut missing_roles = restrictions.managed_roles(&record.program);
             missing_roles.retain(|role| record.roles.contains(*role));
-            let Some(store) = self.kernel.ledger.sign_ins().filter(|_| !missing_roles.is_empty())
-            else {
+            if missing_roles.is_empty() {
                 continue;
-            };
+            }
             if missing_roles.iter().copied().any(is_staff_role)
-                || store.last_sign_in(person, &record.program).await?.is_some()
+                || self
+                    .kernel
+                    .ledger
+                    .sign_ins()
+                    .last_sign_in(person, &record.program)
+                    .await?
+                    .is_some()
             {
                 let _changing = restrictions.changing.lock().await;
                 let key = KeyId(record.key.thumbprint());
@@ -163,7 +168,7 @@ impl IdentityService {
     /// Overwrites the key's signatures on open dual-control requests with zeros. Only signing carries a request out, so a
     /// signature that counted again after a reinstatement would leave it approved and not done.
     async fn void_approvals(&self, key: &KeyRecord) -> Result<(), ServiceError> {
-        let Some(store) = self.kernel.ledger.governance() else { return Ok(()) };
+        let store = self.kernel.ledger.governance();
         for request in self.requests(&key.program).await? {
             for (signer, signature) in store.signatures(request.id).await? {
                 if signer == key.key.thumbprint() {
@@ -182,8 +187,7 @@ impl IdentityService {
         granted: &BTreeMap<String, Roles>,
     ) -> Result<(), ServiceError> {
         let ledger = &self.kernel.ledger;
-        let Some(store) = ledger.portal() else { return Ok(()) };
-        for digest in store.invitations_to(person).await? {
+        for digest in ledger.portal().invitations_to(person).await? {
             let Some(open) = ledger.open_invitation(digest, self.kernel.now()).await? else {
                 continue;
             };
@@ -214,8 +218,7 @@ impl IdentityService {
         person: Uuid,
         granted: &BTreeMap<String, Roles>,
     ) -> Result<(), ServiceError> {
-        let Some(store) = self.kernel.ledger.sign_ins() else { return Ok(()) };
-        Ok(store.record_sign_in(person, granted, self.kernel.now()).await?)
+        Ok(self.kernel.ledger.sign_ins().record_sign_in(person, granted, self.kernel.now()).await?)
     }
 
     /// A program's requirement, and the keys that cannot use their roles now.

@@ -15,8 +15,7 @@ impl IdentityService {
         program: &str,
     ) -> Result<bool, ServiceError> {
         self.originals_setting(caller, program).await?;
-        let Some(store) = self.kernel.ledger.file_notes() else { return Ok(false) };
-        Ok(store.requires_decisions(program).await?)
+        Ok(self.kernel.ledger.file_notes().requires_decisions(program).await?)
     }
 
     /// # Errors
@@ -28,9 +27,8 @@ impl IdentityService {
         required: bool,
     ) -> Result<(), ServiceError> {
         self.may_set_originals(caller, program)?;
-        match self.kernel.ledger.file_notes() {
-            Some(store) if store.set_requires_decisions(program, required).await? => {}
-            _ => return Err(ServiceError::NotFound { what: "program", id: program.to_owned() }),
+        if !self.kernel.ledger.file_notes().set_requires_decisions(program, required).await? {
+            return Err(ServiceError::NotFound { what: "program", id: program.to_owned() });
         }
         let by = caller.key.thumbprint();
         tracing::info!(program, required, %by, "set whether every listed item must be decided");

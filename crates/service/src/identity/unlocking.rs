@@ -64,7 +64,7 @@ impl IdentityService {
         &self,
         secret: Hash,
     ) -> Result<(Vec<WrappedKeyRecord>, Option<Hash>), ServiceError> {
-        let store = self.accounts()?;
+        let store = self.kernel.ledger.accounts();
         let (mut records, mut free) =
             (Vec::from_iter(store.wrapped_key(passkey_id(secret)).await?), None);
         for slot in 1..=SLOTS {
@@ -92,7 +92,7 @@ impl IdentityService {
             || ServiceError::NotFound { what: "active key", id: "for this passkey".to_owned() };
         let (records, free) = self.slots(secret).await?;
         // Requests are read first, because a request is deleted only after its key is enrolled.
-        let requests = self.accounts()?.recoveries(self.kernel.now()).await?;
+        let requests = self.kernel.ledger.accounts().recoveries(self.kernel.now()).await?;
         let mut active = Vec::new();
         for record in records {
             let is_enrolled = self.kernel.ledger.key(record.thumbprint).await?.is_some();
@@ -165,7 +165,7 @@ impl IdentityService {
                     .await?
                     .is_some_and(|it| it.email.eq_ignore_ascii_case(&address))
                 && let Some(record) =
-                    self.accounts()?.wrapped_key(passphrase_id(thumbprint)).await?
+                    self.kernel.ledger.accounts().wrapped_key(passphrase_id(thumbprint)).await?
             {
                 others.push(self.open_wrapped(&record).await?);
             }
@@ -177,7 +177,8 @@ impl IdentityService {
     /// Spends a link that was sent by e-mail, and returns the key that its holder's passphrase wraps.
     async fn wrapped_key_for_link(&self, code: &str) -> Result<WrappedKey, ServiceError> {
         let link = self.account_link(code).await?;
-        let record = self.accounts()?.wrapped_key(passphrase_id(link.thumbprint)).await?;
+        let record =
+            self.kernel.ledger.accounts().wrapped_key(passphrase_id(link.thumbprint)).await?;
         let record = record.filter(|_| link.by_email).ok_or_else(|| ServiceError::NotFound {
             what: "passphrase",
             id: "for this link".to_owned(),

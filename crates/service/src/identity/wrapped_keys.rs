@@ -108,13 +108,6 @@ delegate! {
 }
 
 impl IdentityService {
-    pub(super) fn accounts(&self) -> Result<&dyn Accounts, ServiceError> {
-        self.kernel.ledger.accounts().ok_or_else(|| ServiceError::NotFound {
-            what: "storage for wrapped keys",
-            id: "in this ledger; use a key file".to_owned(),
-        })
-    }
-
     /// A person's e-mail address. The caller must have checked that it goes to that person.
     async fn address_of(&self, person: Option<Uuid>) -> Result<Option<String>, ServiceError> {
         let Some(person) = person else { return Ok(None) };
@@ -192,7 +185,9 @@ impl IdentityService {
             Some(secret) => self.has_only_slots(secret).await?,
             None => false,
         };
-        if is_closed || !self.accounts()?.put_wrapped_key(&record, WRAPPED_KEYS_MAX).await? {
+        if is_closed
+            || !self.kernel.ledger.accounts().put_wrapped_key(&record, WRAPPED_KEYS_MAX).await?
+        {
             return Err(malformed(format!(
                 "a key can have at most {WRAPPED_KEYS_MAX} sign-in methods, and a passkey secret serves \
                  one key; remove a method or create another passkey"
@@ -205,7 +200,8 @@ impl IdentityService {
     async fn wrapped_keys(&self, caller: &KeyRecord) -> Result<Vec<WrappedKey>, ServiceError> {
         self.kernel.authorize(Some(caller), Action::RotateKey, Thing::Key(caller))?;
         let mut opened = Vec::new();
-        for record in self.accounts()?.wrapped_keys_of(caller.key.thumbprint()).await? {
+        for record in self.kernel.ledger.accounts().wrapped_keys_of(caller.key.thumbprint()).await?
+        {
             opened.push(self.open_wrapped(&record).await?);
         }
         Ok(opened)
@@ -213,7 +209,7 @@ impl IdentityService {
 
     async fn remove_wrapped_key(&self, caller: &KeyRecord, id: Hash) -> Result<(), ServiceError> {
         self.kernel.authorize(Some(caller), Action::RotateKey, Thing::Key(caller))?;
-        match self.accounts()?.remove_wrapped_key(caller.key.thumbprint(), id).await? {
+        match self.kernel.ledger.accounts().remove_wrapped_key(caller.key.thumbprint(), id).await? {
             true => Ok(()),
             false => Err(ServiceError::NotFound { what: "wrapped key", id: id.to_hex() }),
         }
@@ -226,20 +222,21 @@ impl IdentityService {
     ) -> Result<(), ServiceError> {
         let stored = Stored::new(wrapped.ciphertext.clone(), wrapped.public_keys.clone());
         let sealed = self.seal_profile(record.person.unwrap_or(ADDRESS_BOOK), &stored).await?;
-        self.accounts()?
+        self.kernel
+            .ledger
+            .accounts()
             .put_wrapped_key(&WrappedKeyRecord { sealed, ..record }, WRAPPED_KEYS_MAX)
             .await?;
         Ok(())
     }
 
     pub(crate) async fn has_passphrase(&self, key: Thumbprint) -> Result<bool, ServiceError> {
-        Ok(self.accounts()?.wrapped_key(passphrase_id(key)).await?.is_some())
+        Ok(self.kernel.ledger.accounts().wrapped_key(passphrase_id(key)).await?.is_some())
     }
 
     /// Keeps the passkeys of a key usable after its holder's name is erased. They contain no personal data.
     pub(crate) async fn detach_passkeys(&self, key: Thumbprint) -> Result<(), ServiceError> {
-        let Some(store) = self.kernel.ledger.accounts() else { return Ok(()) };
-        for record in store.wrapped_keys_of(key).await? {
+        for record in self.kernel.ledger.accounts().wrapped_keys_of(key).await? {
             if !record.is_passkey || record.person.is_none() {
                 continue;
             }
@@ -254,8 +251,7 @@ impl IdentityService {
 
     /// Whether a key is stored here under a passphrase and no passkey. Unlocking it takes an e-mail address.
     pub(crate) async fn needs_address(&self, key: Thumbprint) -> Result<bool, ServiceError> {
-        let Some(store) = self.kernel.ledger.accounts() else { return Ok(false) };
-        let copies = store.wrapped_keys_of(key).await?;
+        let copies = self.kernel.ledger.accounts().wrapped_keys_of(key).await?;
         Ok(!copies.is_empty() && copies.iter().all(|copy| !copy.is_passkey))
     }
 

@@ -68,15 +68,7 @@ impl IntakeService {
     }
 
     async fn bans(&self, fingerprints: &[Hash]) -> Result<Vec<Ban>, ServiceError> {
-        if let Some(store) = self.duplicates() {
-            return Ok(store.bans(fingerprints).await?);
-        }
-        let refused = self.kernel.ledger.legal().refused(fingerprints).await?;
-        Ok(refused.into_iter().map(|fingerprint| Ban { fingerprint, case: None }).collect())
-    }
-
-    pub(crate) fn duplicates(&self) -> Option<&dyn Duplicates> {
-        self.kernel.ledger.legal().duplicates()
+        Ok(self.kernel.ledger.duplicates().bans(fingerprints).await?)
     }
 }
 

@@ -20,14 +20,16 @@ impl IntakeService {
         files: &[Hash],
         limit: u32,
     ) -> Result<Vec<(Uuid, Hash)>, ServiceError> {
-        let Some(store) = self.duplicates().filter(|_| !files.is_empty()) else {
+        if files.is_empty() {
             return Ok(Vec::new());
-        };
+        }
         self.catch_up().await?;
         let terms = self.file_terms(files).await?;
         let digests: HashMap<_, _> = terms.iter().copied().zip(files.iter().copied()).collect();
         let mut listed: BTreeMap<Uuid, Vec<Hash>> = BTreeMap::new();
-        for (holder, term) in store.holders(submission, &terms, limit).await? {
+        for (holder, term) in
+            self.kernel.ledger.duplicates().holders(submission, &terms, limit).await?
+        {
             listed.entry(holder).or_default().extend(digests.get(&term));
         }
         let mut holders = Vec::new();
@@ -62,16 +64,14 @@ impl IntakeService {
 
     /// Flags stored files, and makes a decision due for each submission with a new flag; returns those.
     pub(crate) async fn flag(&self, files: Vec<FlaggedFile>) -> Result<Vec<Uuid>, ServiceError> {
-        let Some(store) = self.duplicates() else { return Ok(Vec::new()) };
         let named = self.with_names(files).await?;
-        Ok(store.flag(&named).await?)
+        Ok(self.kernel.ledger.duplicates().flag(&named).await?)
     }
 
     /// Removes flags and makes decisions due; returns the submissions concerned.
     pub(crate) async fn unflag(&self, files: Vec<FlaggedFile>) -> Result<Vec<Uuid>, ServiceError> {
-        let Some(store) = self.duplicates() else { return Ok(Vec::new()) };
         let named = self.with_names(files).await?;
-        Ok(store.unflag(&named).await?)
+        Ok(self.kernel.ledger.duplicates().unflag(&named).await?)
     }
 
     /// Removes a ban, the flags on exact copies and these further flags, and makes decisions due; returns the
@@ -82,7 +82,6 @@ impl IntakeService {
         sha256: Hash,
         mut flags: Vec<FlaggedFile>,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        let Some(store) = self.duplicates() else { return Ok(Vec::new()) };
         // No submission has an ID of the service's own, so none is left out.
         for (submission, _) in
             self.holders(crate::kernel::own_ids::REFUSED_FILES, &[sha256], u32::MAX).await?
@@ -91,19 +90,17 @@ impl IntakeService {
             flags.push(FlaggedFile { submission, sha256, flag, other: None, since });
         }
         let named = self.with_names(flags).await?;
-        Ok(store.lift(fingerprint, &named).await?)
+        Ok(self.kernel.ledger.duplicates().lift(fingerprint, &named).await?)
     }
 
     /// The flagged files of a submission.
     pub(crate) async fn flagged(&self, submission: Uuid) -> Result<Vec<FlaggedFile>, ServiceError> {
-        let Some(store) = self.duplicates() else { return Ok(Vec::new()) };
-        self.with_digests(store.flagged(submission).await?).await
+        self.with_digests(self.kernel.ledger.duplicates().flagged(submission).await?).await
     }
 
     /// Files of other submissions that are flagged because of this one.
     pub(crate) async fn flagged_for(&self, other: Uuid) -> Result<Vec<FlaggedFile>, ServiceError> {
-        let Some(store) = self.duplicates() else { return Ok(Vec::new()) };
-        self.with_digests(store.flagged_for(other).await?).await
+        self.with_digests(self.kernel.ledger.duplicates().flagged_for(other).await?).await
     }
 
     /// Leaves out the files that are not stored.

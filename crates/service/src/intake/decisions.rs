@@ -86,7 +86,6 @@ impl IntakeService {
         files: Vec<FileDecisions>,
     ) -> Result<(), ServiceError> {
         self.writable_submission(caller, Action::Upload, submission).await?;
-        let Some(store) = self.kernel.ledger.file_notes() else { return Ok(()) };
         let (known, mut bytes) = self.notes_until(submission, LeafIndex(u64::MAX)).await?;
         let digest = |it: &FileDecisions| {
             Hash::from_hex(&it.sha256)
@@ -166,7 +165,7 @@ impl IntakeService {
                 limit,
             });
         }
-        Ok(store.add_notes(submission, &sealed).await?)
+        Ok(self.kernel.ledger.file_notes().add_notes(submission, &sealed).await?)
     }
 
     /// Of the passages that are given for each file, what it still has. Files without any are left out.
@@ -213,10 +212,7 @@ impl IntakeService {
         submission: Uuid,
         position: LeafIndex,
     ) -> Result<(HashMap<Hash, Note>, usize), ServiceError> {
-        let rows = match self.kernel.ledger.file_notes() {
-            Some(store) => store.notes(submission).await?,
-            None => Vec::new(),
-        };
+        let rows = self.kernel.ledger.file_notes().notes(submission).await?;
         if rows.is_empty() {
             return Ok(Default::default());
         }
@@ -353,8 +349,7 @@ impl IntakeService {
     /// # Errors
     /// A failing store.
     pub(crate) async fn requires_decisions(&self, program: &str) -> Result<bool, ServiceError> {
-        let Some(store) = self.kernel.ledger.file_notes() else { return Ok(false) };
-        Ok(store.requires_decisions(program).await?)
+        Ok(self.kernel.ledger.file_notes().requires_decisions(program).await?)
     }
 
     /// Refuses a redaction check of files with undecided items, if the program requires decisions.

@@ -283,8 +283,8 @@ impl IntakeService {
     ) -> Result<(), ServiceError> {
         let mut submissions = Vec::from_iter(lists.iter().map(|it| it.submission));
         submissions.dedup();
-        if let Some(texts) = self.texts().filter(|_| !submissions.is_empty()) {
-            texts.note_all_due(&submissions).await?;
+        if !submissions.is_empty() {
+            self.kernel.ledger.texts().note_all_due(&submissions).await?;
         }
         let mut stored = Vec::new();
         for list in lists {

@@ -68,8 +68,10 @@ impl IntakeService {
         after: Option<Uuid>,
         limit: u32,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        // Without an index of texts, only IDs give an order.
-        let (from, most) = if self.texts().is_some() { (after, limit) } else { (None, u32::MAX) };
+        let texts = self.kernel.ledger.texts();
+        // Pages can be merged only if they have the order of the result.
+        let (from, most) =
+            if texts.has_order_of_search() { (after, limit) } else { (None, u32::MAX) };
         let mut found = Vec::new();
         for (pattern, terms) in std::mem::take(&mut matches.open) {
             let page = self.page_of(&matches.key, &pattern, &terms, from, most).await?;
@@ -81,14 +83,10 @@ impl IntakeService {
             }
         }
         found.extend(&matches.known);
-        Ok(match self.texts().filter(|_| after.is_some() || limit < u32::MAX) {
-            Some(texts) => texts.find_with(&[], &found, after, limit).await?,
-            None => BTreeSet::from_iter(found)
-                .into_iter()
-                .filter(|id| Some(*id) > after)
-                .take(limit as usize)
-                .collect(),
-        })
+        if after.is_none() && limit == u32::MAX {
+            return Ok(Vec::from_iter(BTreeSet::from_iter(found)));
+        }
+        Ok(texts.find_with(&[], &found, after, limit).await?)
     }
 
     /// At least `limit` matches of one pattern, unless it has no more.
@@ -133,9 +131,11 @@ impl IntakeService {
         submissions: &[Uuid],
         words: &[String],
     ) -> Result<Vec<Uuid>, ServiceError> {
-        let Some(texts) = self.texts() else { return Ok(Vec::new()) };
         let key = self.kernel.vault.submission_key(TERMS).await?;
-        Ok(texts
+        Ok(self
+            .kernel
+            .ledger
+            .texts()
             .without_words(
                 submissions,
                 &Vec::from_iter(words.iter().map(|word| word_term(&key, word))),
@@ -154,13 +154,11 @@ impl IntakeService {
         let mut found = HashSet::from_iter(
             self.kernel.ledger.search().stated_among(&terms, submissions).await?,
         );
-        if let Some(texts) = self.texts() {
-            let others =
-                Vec::from_iter(submissions.iter().copied().filter(|id| !found.contains(id)));
-            let key = PhraseKey::of(key);
-            let test = |filter: &[u8]| key.has_all(filter, pairs);
-            found.extend(texts.with_phrase(&others, &test).await?);
-        }
+
+        let others = Vec::from_iter(submissions.iter().copied().filter(|id| !found.contains(id)));
+        let key = PhraseKey::of(key);
+        let test = |filter: &[u8]| key.has_all(filter, pairs);
+        found.extend(self.kernel.ledger.texts().with_phrase(&others, &test).await?);
         Ok(found)
     }
 }

@@ -195,10 +195,6 @@ impl IntakeService {
             }))
     }
 
-    pub(crate) fn attempts(&self) -> Option<&dyn Attempts> {
-        self.texts()?.attempts()
-    }
-
     /// What the record of attempts calls a file. It means nothing once the owner's key is destroyed.
     pub(super) async fn attempt_term(&self, owner: Uuid, file: Hash) -> Result<Term, ServiceError> {
         let key = self.kernel.vault.existing_key(owner).await?;
@@ -211,7 +207,7 @@ impl IntakeService {
         (owner, file): (Uuid, Hash),
         read: BoxFuture<'_, Result<T, Error>>,
     ) -> Result<Attempted<T>, ServiceError> {
-        let Some(attempts) = self.attempts() else { return attempted(read.await) };
+        let attempts = self.kernel.ledger.attempts();
         let file = (owner, self.attempt_term(owner, file).await?);
         let attempt = attempts.begin(file, self.run).await?;
         if let Some(code) = attempt.failure {
@@ -235,7 +231,6 @@ impl IntakeService {
         self.images.forget(owners);
         self.shared_reads.forget(owners);
         self.workers().retire_all();
-        let Some(attempts) = self.attempts() else { return Ok(()) };
-        Ok(attempts.reset(owners).await?)
+        Ok(self.kernel.ledger.attempts().reset(owners).await?)
     }
 }

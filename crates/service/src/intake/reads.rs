@@ -91,7 +91,7 @@ impl IntakeService {
         self.images.expire(Instant::now());
         self.shared_reads.expire();
         self.workers().retire_idle();
-        let Some(texts) = self.texts() else { return Ok(false) };
+        let texts = self.kernel.ledger.texts();
         let mut reads = self.reads.lock().await;
         let due = texts.due(ROUND_SUBMISSIONS).await?;
         // What was erased during its read is not due any more, and must still be collected.
@@ -142,7 +142,6 @@ impl IntakeService {
 
     /// The same before a search, which does not wait long; returns how many submissions are left.
     pub(crate) async fn read_newest_texts(&self) -> Result<u64, ServiceError> {
-        let Some(texts) = self.texts() else { return Ok(0) };
         let started = Instant::now();
         let read = async {
             while started.elapsed() < ROUND && Box::pin(self.read_texts()).await? {}
@@ -151,7 +150,7 @@ impl IntakeService {
         if let Ok(Err(error)) = tokio::time::timeout(SEARCH_WAITS, read).await {
             tracing::warn!(%error, "files could not be indexed before a search");
         }
-        Ok(texts.count_due().await?)
+        Ok(self.kernel.ledger.texts().count_due().await?)
     }
 
     /// Indexes every file that is logged now. Returns the submissions whose reads are slow, and go on.
@@ -184,14 +183,12 @@ impl IntakeService {
     }
 
     async fn unindexed(&self) -> Result<HashSet<Uuid>, ServiceError> {
-        let Some(texts) = self.texts() else { return Ok(HashSet::new()) };
-        Ok(texts.due(u32::MAX).await?.iter().map(|it| it.submission).collect())
+        Ok(self.kernel.ledger.texts().due(u32::MAX).await?.iter().map(|it| it.submission).collect())
     }
 
     /// How many submissions have files that are still to be read.
     pub(crate) async fn count_unindexed(&self) -> Result<u64, ServiceError> {
-        let Some(texts) = self.texts() else { return Ok(0) };
-        Ok(texts.count_due().await?)
+        Ok(self.kernel.ledger.texts().count_due().await?)
     }
 
     /// Reads those of these submissions that are due. Returns the slow ones, whose reads go on.
@@ -199,9 +196,10 @@ impl IntakeService {
         &self,
         mut submissions: HashSet<Uuid>,
     ) -> Result<HashSet<Uuid>, ServiceError> {
-        let Some(texts) = self.texts().filter(|_| !submissions.is_empty()) else {
+        if submissions.is_empty() {
             return Ok(HashSet::new());
-        };
+        }
+        let texts = self.kernel.ledger.texts();
         Box::pin(self.read_needed(texts, submissions.clone(), Wait::UnlessSlow)).await?;
         let due = self.unindexed().await?;
         submissions.retain(|id| due.contains(id));
@@ -211,7 +209,7 @@ impl IntakeService {
     /// Waits for the text of every logged file for a limited time; returns whether the index is complete. For a
     /// decision about one submission, slow reads of others do not count.
     pub(crate) async fn await_texts(&self, deciding: Option<Uuid>) -> Result<bool, ServiceError> {
-        let Some(texts) = self.texts() else { return Ok(true) };
+        let texts = self.kernel.ledger.texts();
         self.catch_up().await?;
         if texts.count_due().await? > BACKLOG {
             // Callers retry, and would take the processor from the job that they wait for.
@@ -236,7 +234,7 @@ impl IntakeService {
             Ok(followed) => followed?,
             Err(_) => return Ok(all),
         }
-        let Some(texts) = self.texts() else { return Ok(HashSet::new()) };
+        let texts = self.kernel.ledger.texts();
         let among = |due: Vec<DueText>| -> HashSet<Uuid> {
             due.into_iter().map(|due| due.submission).filter(|id| all.contains(id)).collect()
         };
@@ -283,9 +281,7 @@ impl IntakeService {
         self.reads.lock().await.tasks.shutdown().await;
         let mut others = std::mem::take(&mut *self.tasks.lock());
         others.shutdown().await;
-        if let Some(attempts) = self.attempts()
-            && let Err(error) = attempts.abandon(self.run).await
-        {
+        if let Err(error) = self.kernel.ledger.attempts().abandon(self.run).await {
             tracing::warn!(%error, "unfinished reads will count as interrupted");
         }
     }

@@ -79,15 +79,13 @@ impl IntakeService {
     /// Forgets the reader's failures on a submission, and queues its files for the index.
     pub(crate) async fn index_again(&self, submission: Uuid) -> Result<(), ServiceError> {
         self.forget_reads(&[submission]).await?;
-        let Some(texts) = self.texts() else { return Ok(()) };
-        texts.note_due(submission).await?;
+        self.kernel.ledger.texts().note_due(submission).await?;
         self.note_late(submission).await
     }
 
     /// Has a submission compared with the others once it is indexed, because they were decided without its text.
     pub(super) async fn note_late(&self, submission: Uuid) -> Result<(), ServiceError> {
-        let Some(attempts) = self.attempts() else { return Ok(()) };
-        Ok(attempts.note_late(submission).await?)
+        Ok(self.kernel.ledger.attempts().note_late(submission).await?)
     }
 
     /// Whether the reader failed during the last scan of a submission that can still be scanned.
@@ -103,8 +101,7 @@ impl IntakeService {
 
     /// Every file on which the reader failed, with the ID that it is stored under.
     pub(crate) async fn all_failed(&self) -> Result<Vec<(Uuid, Term)>, ServiceError> {
-        let Some(attempts) = self.attempts() else { return Ok(Vec::new()) };
-        Ok(attempts.all_failed().await?)
+        Ok(self.kernel.ledger.attempts().all_failed().await?)
     }
 
     /// The failed files of a submission, or none if the caller may not read it. The caller's access is not logged here.
@@ -128,8 +125,7 @@ impl IntakeService {
     }
 
     pub(crate) async fn has_failures(&self, owner: Uuid) -> Result<bool, ServiceError> {
-        let Some(attempts) = self.attempts() else { return Ok(false) };
-        Ok(!attempts.failures(owner).await?.is_empty())
+        Ok(!self.kernel.ledger.attempts().failures(owner).await?.is_empty())
     }
 
     async fn failed_files(&self, submission: Uuid) -> Result<Vec<FailedFile>, ServiceError> {
@@ -142,9 +138,10 @@ impl IntakeService {
         owner: Uuid,
         files: Vec<ListedFile>,
     ) -> Result<Vec<FailedFile>, ServiceError> {
-        let Some(attempts) = self.attempts() else { return Ok(Vec::new()) };
-        let (failures, mut failed) =
-            (HashMap::<_, _>::from_iter(attempts.failures(owner).await?), Vec::new());
+        let (failures, mut failed) = (
+            HashMap::<_, _>::from_iter(self.kernel.ledger.attempts().failures(owner).await?),
+            Vec::new(),
+        );
         if failures.is_empty() {
             return Ok(failed);
         }

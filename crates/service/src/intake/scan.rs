@@ -146,7 +146,7 @@ impl IntakeService {
             (self.files_of(submission, sides).await?, self.party_search(submission, about).await?);
         let reader = self.scan_reader(Lane::Background).await?.with_ocr(self.ocr_for(submission));
         let (names, files) = listed.iter().cloned().unzip();
-        let is_new = is_new && self.texts().is_some();
+
         let contents =
             Contents::Stored { owner: submission, files, is_new, parties: parties.clone() };
         let report = self.scan_files(&reader, names, contents).await?;

@@ -87,10 +87,10 @@ impl IntakeService {
         holders.sort_unstable();
         holders.dedup();
         // It takes two submissions to make boilerplate.
-        match self.kernel.ledger.legal().scope().filter(|_| holders.len() > 1) {
-            Some(store) => Ok(store.blocked_among(&holders).await?),
-            None => Ok(Vec::new()),
+        if holders.len() < 2 {
+            return Ok(Vec::new());
         }
+        Ok(self.kernel.ledger.scope().blocked_among(&holders).await?)
     }
 
     async fn having_marks(
@@ -98,15 +98,16 @@ impl IntakeService {
         hashes: &[u64],
         limit: u32,
     ) -> Result<Vec<Candidate>, ServiceError> {
-        let Some(texts) = self.texts().filter(|_| !hashes.is_empty()) else {
+        if hashes.is_empty() {
             return Ok(Vec::new());
-        };
+        }
         let candidate = |(submission, FileSketch { file, marks })| Candidate {
             submission,
             file,
             sketch: Sketch(marks),
         };
-        Ok(texts.sketches_with(hashes, limit).await?.into_iter().map(candidate).collect())
+        let sketches = self.kernel.ledger.texts().sketches_with(hashes, limit).await?;
+        Ok(sketches.into_iter().map(candidate).collect())
     }
 
     /// The stored sketches of those of a submission's files that have one.
@@ -115,12 +116,12 @@ impl IntakeService {
         submission: Uuid,
         files: &[Hash],
     ) -> Result<Vec<(Hash, Sketch)>, ServiceError> {
-        let Some(texts) = self.texts().filter(|_| !files.is_empty()) else {
+        if files.is_empty() {
             return Ok(Vec::new());
-        };
+        }
         let ids = self.file_ids(files).await?;
         let digests: HashMap<u64, Hash> = ids.iter().copied().zip(files.iter().copied()).collect();
-        let sketches = texts.sketches_of(submission, &ids).await?.into_iter();
+        let sketches = self.kernel.ledger.texts().sketches_of(submission, &ids).await?.into_iter();
         let sketches = sketches.filter_map(|it| Some((*digests.get(&it.file)?, Sketch(it.marks))));
         Ok(sketches.filter(|(_, sketch)| !sketch.is_short()).collect())
     }
@@ -168,14 +169,13 @@ impl IntakeService {
         &self,
         file: &Example,
     ) -> Result<Vec<(Hash, Uuid)>, ServiceError> {
-        let Some(store) = self.duplicates() else { return Ok(Vec::new()) };
         let key = self.sketch_key().await?;
         let pairs: HashMap<i64, Pair> =
             file.possible_pairs().into_iter().map(|pair| (pair_mark(&key, pair), pair)).collect();
         let marks: Vec<i64> = pairs.keys().copied().collect();
         let mut found: BTreeMap<(Hash, Uuid, usize), Vec<Pair>> = BTreeMap::new();
         for BannedMark { mark, fingerprint, submission, total } in
-            store.banned_marks(&marks).await?
+            self.kernel.ledger.duplicates().banned_marks(&marks).await?
         {
             found.entry((fingerprint, submission, total)).or_default().extend(pairs.get(&mark));
         }

@@ -82,10 +82,6 @@ impl IntakeService {
         required(self.workers().transcribe(&reader.job([name], &files), TEXT_BYTES_MAX).await)
     }
 
-    pub(crate) fn texts(&self) -> Option<&dyn Texts> {
-        self.kernel.ledger.search().texts()
-    }
-
     /// What the index keeps of a submission's files, or that they cannot be read.
     pub(super) async fn text_or_unread(
         &self,
@@ -106,8 +102,10 @@ impl IntakeService {
     pub(crate) async fn forget_texts(&self, submissions: &[Uuid]) -> Result<(), ServiceError> {
         let failed: HashSet<Uuid> = self.all_failed().await?.into_iter().map(|it| it.0).collect();
         self.forget_reads(submissions).await?;
-        let Some(texts) = self.texts().filter(|_| !submissions.is_empty()) else { return Ok(()) };
-        texts.reread(submissions).await?;
+        if submissions.is_empty() {
+            return Ok(());
+        }
+        self.kernel.ledger.texts().reread(submissions).await?;
         for submission in submissions.iter().filter(|id| failed.contains(id)) {
             self.note_late(*submission).await?;
         }

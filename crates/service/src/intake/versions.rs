@@ -136,8 +136,9 @@ impl IntakeService {
             missing.remove(&listing.sha256);
         }
         // A restore orders again the erasure of files that only a lost release has.
-        if let Some(store) = self.kernel.ledger.legal().scope().filter(|_| !missing.is_empty())
-            && store
+        let scope = self.kernel.ledger.scope();
+        if !missing.is_empty()
+            && scope
                 .released_lists(submission)
                 .await?
                 .iter()

@@ -28,8 +28,7 @@ impl Kernel {
 
     /// Whether an active hold of `operations` covers a submission.
     async fn is_held_by_operations(&self, submission: Uuid) -> Result<bool, ServiceError> {
-        let Some(store) = self.ledger.legal().coverage() else { return Ok(false) };
-        Ok(store.is_held_by(OPERATIONS, submission).await?)
+        Ok(self.ledger.coverage().is_held_by(OPERATIONS, submission).await?)
     }
 
     /// A key as the rules see it for one submission. A legal officer of `operations` counts as a legal officer of
@@ -62,13 +61,11 @@ impl Kernel {
         draft: Uuid,
     ) -> Result<bool, ServiceError> {
         let legal = self.ledger.legal();
-        if let Some((coverage, inventory)) = legal.coverage().zip(legal.inventory()) {
-            for hold in coverage.listing_holds().await? {
-                if hold.program == OPERATIONS
-                    && inventory.drafts_under(hold.id).await?.contains(&draft)
-                {
-                    return Ok(true);
-                }
+        for hold in self.ledger.coverage().listing_holds().await? {
+            if hold.program == OPERATIONS
+                && self.ledger.inventory().drafts_under(hold.id).await?.contains(&draft)
+            {
+                return Ok(true);
             }
         }
         self.is_open_to_operations(draft).await
@@ -80,9 +77,8 @@ impl Kernel {
                 return Ok(true);
             }
         }
-        let Some(notices) = self.ledger.notices() else { return Ok(false) };
         for lead in self.leads_of([submission]).await? {
-            if notices.is_lead(lead).await? {
+            if self.ledger.notices().is_lead(lead).await? {
                 return Ok(true);
             }
         }

@@ -160,14 +160,13 @@ impl Destroyer<'_> {
 
     /// The portal draft with this ID or vault ID.
     pub(crate) async fn portal_draft(self, id: Uuid) -> Result<Option<PortalDraft>, ServiceError> {
-        let Some(portal) = self.ledger.portal() else { return Ok(None) };
-        Ok(portal.portal_draft(id).await?)
+        Ok(self.ledger.portal().portal_draft(id).await?)
     }
 
     /// The portal drafts for a person whose original files are still stored.
     pub(crate) async fn drafts_of(self, person: Uuid) -> Result<Vec<PortalDraft>, ServiceError> {
-        let Some(portal) = self.ledger.portal() else { return Ok(Vec::new()) };
-        let mut drafts = portal.drafts(Drafts::OfPerson(person), None, u32::MAX).await?;
+        let mut drafts =
+            self.ledger.portal().drafts(Drafts::OfPerson(person), None, u32::MAX).await?;
         drafts.retain(|draft| draft.content.is_some());
         Ok(drafts)
     }
@@ -197,10 +196,7 @@ impl Destroyer<'_> {
         }
         for key in self.ledger.people().keys_of(id).await? {
             let key = key.key.thumbprint();
-            let disputes = match legal.persons() {
-                Some(store) => store.disputes_of(key).await?,
-                None => Vec::new(),
-            };
+            let disputes = self.ledger.persons().disputes_of(key).await?;
             let is_named = disputes.iter().any(|it| matches!(it, Dispute::Hold(_)));
             if is_named || legal.is_holder_held(key).await? {
                 return Ok(true);

@@ -61,10 +61,7 @@ impl Kernel {
         if let known @ 1.. = self.format.version.load(Ordering::Acquire) {
             return Ok(FormatVersion(known));
         }
-        let version = match self.ledger.formats() {
-            Some(store) => store.format_version().await?,
-            None => FormatVersion::LATEST,
-        };
+        let version = self.ledger.formats().format_version().await?;
         self.format.version.fetch_max(version.0, Ordering::AcqRel);
         Ok(version)
     }
@@ -88,7 +85,9 @@ impl Kernel {
         to: FormatVersion,
     ) -> Result<Option<LeafIndex>, ServiceError> {
         let from = self.format().await?;
-        let Some(store) = self.ledger.formats().filter(|_| from < to) else { return Ok(None) };
+        if from >= to {
+            return Ok(None);
+        }
         if to > FormatVersion::LATEST {
             let reason = format!("this release knows none after {}", FormatVersion::LATEST);
             return Err(ServiceError::Malformed { what: "the format version", reason });
@@ -96,13 +95,12 @@ impl Kernel {
         let record =
             self.typed_record(None, Content::FormatRaised { from, to }, (vec![], vec![])).await?;
         let logged = self.append(record).await?;
-        store.set_format_version(to).await?;
+        self.ledger.formats().set_format_version(to).await?;
         self.format.version.store(to.0, Ordering::Release);
         Ok(Some(logged.index))
     }
 
     async fn note_client(&self, user_agent: Option<&str>) -> Result<(), ServiceError> {
-        let Some(store) = self.ledger.formats() else { return Ok(()) };
         let (mut client, now) = (client_name(user_agent), self.now());
         {
             let mut noted = self.format.noted.lock();
@@ -114,7 +112,7 @@ impl Kernel {
             }
             noted.insert(client.clone(), now);
         }
-        let write = store.note_client(&client, now, now - CLIENTS_KEPT_S);
+        let write = self.ledger.formats().note_client(&client, now, now - CLIENTS_KEPT_S);
         if !matches!(tokio::time::timeout(NOTE_WAIT_MAX, write).await, Ok(Ok(()))) {
             // The client's next request tries again.
             self.format.noted.lock().remove(&client);
@@ -150,8 +148,7 @@ impl Service {
     /// The client versions of the last 90 days, each with the Unix time at which it was last seen.
     #[doc(hidden)]
     pub async fn recent_clients(&self) -> Result<Vec<(String, i64)>, ServiceError> {
-        let Some(store) = self.kernel.ledger.formats() else { return Ok(Vec::new()) };
-        Ok(store.clients_since(self.kernel.now() - CLIENTS_KEPT_S).await?)
+        Ok(self.kernel.ledger.formats().clients_since(self.kernel.now() - CLIENTS_KEPT_S).await?)
     }
 }
 

@@ -43,7 +43,7 @@ use std::{
 use attestry_log::Log;
 use attestry_platform::{clock::Clock, entropy::Entropy, opaque::Opaque};
 use attestry_proof::{hash::Hash, key::Thumbprint};
-use attestry_store::ledger::{KeyRecord, Ledger};
+use attestry_store::{full::FullLedger, ledger::KeyRecord};
 use attestry_vault::Vault;
 use lru::LruCache;
 use tokio_util::sync::CancellationToken;
@@ -56,7 +56,7 @@ const KEYS_CACHED: NonZeroUsize = NonZeroUsize::new(4096).unwrap();
 /// The shared kernel. It depends on no domain.
 pub(crate) struct Kernel {
     pub(crate) log: Log,
-    pub(crate) ledger: Arc<dyn Ledger>,
+    pub(crate) ledger: FullLedger,
     pub(crate) vault: Vault,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) entropy: Arc<dyn Entropy>,
@@ -87,7 +87,7 @@ pub(crate) struct Kernel {
 impl Kernel {
     pub(crate) fn new(
         log: Log,
-        ledger: Arc<dyn Ledger>,
+        ledger: FullLedger,
         vault: Vault,
         policies: Arc<Policies>,
         clock: Arc<dyn Clock>,

@@ -141,13 +141,7 @@ impl Kernel {
     ) -> Result<HashSet<Thumbprint>, ServiceError> {
         let mut owners = HashSet::new();
         for page in submissions.chunks(IDS_PER_QUERY) {
-            if let Some(directory) = self.ledger.directory()
-                && let Some(found) = directory.owners_among(page).await?
-            {
-                owners.extend(found);
-            } else {
-                owners.extend(self.records_of(page).await?.iter().map(|it| it.owner));
-            }
+            owners.extend(self.ledger.directory().owners_among(page).await?);
         }
         Ok(owners)
     }
@@ -168,13 +162,12 @@ impl Kernel {
         }
         let Some(own) = self.mailbox_of(key).await? else { return Ok(false) };
         let mut addresses: Vec<Address> = Vec::new();
-        if let Some(directory) = self.ledger.directory() {
-            self.vault.remember_keys(&people).await?;
-            for page in Vec::from_iter(people.iter().copied()).chunks(IDS_PER_QUERY) {
-                for person in directory.profiles_among(page).await? {
-                    if people.remove(&person.id) {
-                        addresses.extend(self.unless_erased(person.id, &person.profile).await?);
-                    }
+
+        self.vault.remember_keys(&people).await?;
+        for page in Vec::from_iter(people.iter().copied()).chunks(IDS_PER_QUERY) {
+            for person in self.ledger.directory().profiles_among(page).await? {
+                if people.remove(&person.id) {
+                    addresses.extend(self.unless_erased(person.id, &person.profile).await?);
                 }
             }
         }

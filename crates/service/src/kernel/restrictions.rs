@@ -239,8 +239,9 @@ impl Kernel {
             return Ok(false);
         }
         let holder = self.ledger.people().holder(key.key.thumbprint()).await?;
-        let Some((store, person)) = self.ledger.sign_ins().zip(holder) else { return Ok(true) };
-        let Some(last) = store.last_sign_in(person, &key.program).await? else { return Ok(true) };
+        let Some(person) = holder else { return Ok(true) };
+        let last = self.ledger.sign_ins().last_sign_in(person, &key.program).await?;
+        let Some(last) = last else { return Ok(true) };
         let is_confirmed = needed.iter().all(|role| last.roles.contains(*role));
         Ok(!is_confirmed || self.now() - last.at >= i64::from(hours) * 3600)
     }

@@ -326,8 +326,8 @@ impl LegalService {
         hold: &HoldTold,
     ) -> Result<Vec<Uuid>, ServiceError> {
         let (ledger, mut copies) = (&self.kernel.ledger, Vec::new());
-        let Some(store) = ledger.legal().coverage() else { return Ok(copies) };
-        let mut covered = BTreeSet::from_iter(store.covered(hold.record.id, u32::MAX).await?);
+        let mut covered =
+            BTreeSet::from_iter(ledger.coverage().covered(hold.record.id, u32::MAX).await?);
         let Some(custodian) = custodian else { return Ok(Vec::from_iter(covered)) };
         // Both lists are in order of ID, so each page starts at the next submission under the hold.
         while let Some(first) = covered.first() {

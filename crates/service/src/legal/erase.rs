@@ -284,8 +284,15 @@ impl LegalService {
 
     /// The active holds that may cover drafts without naming them.
     async fn holds_that_match(&self) -> Result<HashSet<Uuid>, ServiceError> {
-        let Some(store) = self.kernel.ledger.legal().coverage() else { return Ok(HashSet::new()) };
-        Ok(store.listing_holds().await?.into_iter().map(|hold| hold.id).collect())
+        Ok(self
+            .kernel
+            .ledger
+            .coverage()
+            .listing_holds()
+            .await?
+            .into_iter()
+            .map(|hold| hold.id)
+            .collect())
     }
 
     /// The journal has every order before anything is destroyed.
@@ -445,7 +452,7 @@ impl LegalService {
         let journal = self.kernel.log.journal();
         let records = journal.records()?;
         self.require_journal(&records).await?;
-        Box::pin(upgrade::convert(&*self.kernel.ledger, &self.kernel.vault)).await?;
+        Box::pin(upgrade::convert(&self.kernel.ledger, &self.kernel.vault)).await?;
         Box::pin(self.purge_outdated_index(&records)).await?;
         let targets = self.brought_back(&records).await?;
         let orders = records.len() as u64;

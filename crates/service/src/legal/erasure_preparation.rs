@@ -82,16 +82,13 @@ impl LegalService {
             bans.retain(|_, fingerprints| !fingerprints.is_empty());
             has_bans |= !bans.is_empty();
             for (case, fingerprints) in bans {
-                match self.intake.duplicates() {
-                    Some(store) => store.ban(case, &fingerprints).await?,
-                    None => legal.refuse_files(&fingerprints).await?,
-                }
+                self.kernel.ledger.duplicates().ban(case, &fingerprints).await?;
             }
             affected.extend(self.intake.flag(flags).await?);
             Safeguard::append_to(self.kernel.log.journal(), &records)?;
         }
-        if let Some(store) = self.intake.duplicates().filter(|_| has_bans) {
-            store.ban_texts(&texts).await?;
+        if has_bans {
+            self.kernel.ledger.duplicates().ban_texts(&texts).await?;
             affected.extend(self.accepted_since(since).await?);
         }
         self.clearance.decide_again(Vec::from_iter(affected)).await;

@@ -192,13 +192,11 @@ impl LegalService {
         if !payload.preserves_only() {
             return Ok(());
         }
-        match self.kernel.ledger.legal().coverage() {
-            Some(store) if store.intend_preservation(leaf).await? => Ok(()),
-            _ => {
-                let reason = "this database cannot keep a hold that only preserves".into();
-                Err(ServiceError::Malformed { what: "hold", reason })
-            }
+        if self.kernel.ledger.coverage().intend_preservation(leaf).await? {
+            return Ok(());
         }
+        let reason = "this database cannot keep a hold that only preserves".into();
+        Err(ServiceError::Malformed { what: "hold", reason })
     }
 
     /// Whether a hold preserves content without suspending its use.
@@ -283,10 +281,7 @@ impl LegalService {
         hold: &HoldRecord,
         limit: usize,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        let Some(store) = self.kernel.ledger.legal().coverage() else {
-            let reason = "this database cannot list the submissions of a legal hold".into();
-            return Err(ServiceError::Malformed { what: "hold", reason });
-        };
+        let store = self.kernel.ledger.coverage();
         Box::pin(self.hold_matches_now(store, hold.id)).await?;
         Ok(store.covered(hold.id, u32::try_from(limit).unwrap_or(u32::MAX)).await?)
     }
@@ -390,8 +385,8 @@ impl LegalService {
         {
             return Ok(true);
         }
-        let Some(store) = self.kernel.ledger.legal().coverage() else { return Ok(false) };
-        self.owns_any(officer, &store.covered(hold.id, u32::MAX).await?).await
+        self.owns_any(officer, &self.kernel.ledger.coverage().covered(hold.id, u32::MAX).await?)
+            .await
     }
 
     /// The hold, if the caller may place such.

@@ -84,8 +84,7 @@ pub const fn kind_name(kind: ItemKind) -> &'static str {
 impl LegalService {
     /// Every item of every program.
     pub(super) async fn item_records(&self) -> Result<Vec<ItemRecord>, ServiceError> {
-        let Some(store) = self.kernel.ledger.legal().inventory() else { return Ok(Vec::new()) };
-        Ok(store.items().await?)
+        Ok(self.kernel.ledger.inventory().items().await?)
     }
 
     /// Reads the list of an item's files. Destroyed content has none.
@@ -172,10 +171,10 @@ impl LegalService {
         officer: &KeyRecord,
         which: Items<'_>,
     ) -> Result<Vec<Item>, ServiceError> {
-        let held: HashSet<Uuid> = match (which, self.kernel.ledger.legal().inventory()) {
-            (Items::Under(hold), Some(store)) => {
+        let held: HashSet<Uuid> = match which {
+            Items::Under(hold) => {
                 self.hold_matching_drafts().await?;
-                store.drafts_under(hold.id).await?.into_iter().collect()
+                self.kernel.ledger.inventory().drafts_under(hold.id).await?.into_iter().collect()
             }
             _ => HashSet::new(),
         };
@@ -210,10 +209,8 @@ impl LegalService {
         within: Within<'_>,
     ) -> Result<Listing, ServiceError> {
         self.kernel.authorize(Some(officer), Action::PlaceHold, Thing::Program(program))?;
-        let (legal, only) = (self.kernel.ledger.legal(), programs_of(program));
-        let (Some(inventory), Some(persons)) = (legal.inventory(), legal.persons()) else {
-            return Err(ServiceError::NotFound { what: "inventory", id: "in this ledger".into() });
-        };
+        let only = programs_of(program);
+        let (inventory, persons) = (self.kernel.ledger.inventory(), self.kernel.ledger.persons());
         let mut drafts = inventory.items().await?;
         drafts
             .retain(|it| it.kind == ItemKind::Draft && only.is_none_or(|only| only == it.program));

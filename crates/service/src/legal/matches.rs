@@ -84,7 +84,7 @@ pub(super) struct Watch {
 impl LegalService {
     /// Puts new matches under their holds, as far as the search index has them. Idempotent.
     pub(crate) async fn hold_later_matches(&self) -> Result<(), ServiceError> {
-        let Some(store) = self.kernel.ledger.legal().coverage() else { return Ok(()) };
+        let store = self.kernel.ledger.coverage();
         let mut watch = self.hold_watch.lock().await;
         if watch.paused_until.is_some_and(|until| Instant::now() < until) {
             return Ok(());
@@ -164,7 +164,7 @@ impl LegalService {
         within: Duration,
     ) -> Result<HashSet<Uuid>, ServiceError> {
         let mut unindexed = HashSet::new();
-        let Some(store) = self.kernel.ledger.legal().coverage() else { return Ok(unindexed) };
+        let store = self.kernel.ledger.coverage();
         let searches = self.searches(store, &mut *self.hold_watch.lock().await).await?;
         if searches.is_empty() {
             return Ok(unindexed);
@@ -210,7 +210,6 @@ impl LegalService {
         searches: &[(HoldRecord, HoldScope)],
         within: Duration,
     ) -> Result<(), ServiceError> {
-        let Some(inventory) = self.kernel.ledger.legal().inventory() else { return Ok(()) };
         let index = self.index_items_of(&[ItemKind::Draft], within).await?;
         for (hold, scope) in searches {
             let (placed, only) =
@@ -237,7 +236,8 @@ impl LegalService {
             if drafts.is_empty() {
                 continue;
             }
-            let held: HashSet<Uuid> = inventory.drafts_under(hold.id).await?.into_iter().collect();
+            let held: HashSet<Uuid> =
+                self.kernel.ledger.inventory().drafts_under(hold.id).await?.into_iter().collect();
             for draft in drafts.into_iter().filter(|it| !held.contains(&it.id)) {
                 let stored = self.kernel.destroyer().portal_draft(draft.id).await?;
                 let is_gone = self.kernel.vault.not_destroyed(&[draft.vault_id]).await?.is_empty();
@@ -256,7 +256,7 @@ impl LegalService {
         program: &str,
         submissions: &BTreeSet<Uuid>,
     ) -> Result<bool, ServiceError> {
-        let Some(store) = self.kernel.ledger.legal().coverage() else { return Ok(false) };
+        let store = self.kernel.ledger.coverage();
         let mut watch = self.hold_watch.lock().await;
         let searches = self.searches(store, &mut watch).await?;
         drop(watch);
@@ -281,10 +281,7 @@ impl LegalService {
     /// # Errors
     /// A failing store.
     pub(super) async fn later_matches(&self, hold: &HoldTold) -> Result<Vec<Uuid>, ServiceError> {
-        match self.kernel.ledger.legal().coverage() {
-            Some(store) => Ok(store.later_matches(hold.record.id).await?),
-            None => Ok(Vec::new()),
-        }
+        Ok(self.kernel.ledger.coverage().later_matches(hold.record.id).await?)
     }
 
     /// How many submissions and drafts of a program have files that a hold by search cannot read in full, and the
@@ -298,8 +295,8 @@ impl LegalService {
         program: &str,
     ) -> Result<(u64, Vec<Uuid>), ServiceError> {
         self.kernel.authorize(Some(officer), Action::PlaceHold, Thing::Program(program))?;
-        let Some(texts) = self.intake.texts() else { return Ok((0, Vec::new())) };
-        let unread = texts.unread(programs_of(program), UNREADABLE_LISTED).await?;
+        let unread =
+            self.kernel.ledger.texts().unread(programs_of(program), UNREADABLE_LISTED).await?;
         let items = Box::pin(self.unreadable_items(officer, programs_of(program))).await?;
         let drafts = items.iter().filter(|it| it.kind == ItemKind::Draft).count() as u64;
         Ok((unread.total + drafts, unread.newest.into_iter().map(|(id, _)| id).collect()))
@@ -335,10 +332,7 @@ impl LegalService {
 
     async fn index_state(&self) -> Result<(u64, u64), ServiceError> {
         let progress = self.kernel.ledger.search().progress().await?;
-        let unread = match self.intake.texts() {
-            Some(texts) => texts.count_due().await?,
-            None => 0,
-        };
+        let unread = self.kernel.ledger.texts().count_due().await?;
         Ok((progress.map_or(0, |progress| progress.next.0), unread))
     }
 

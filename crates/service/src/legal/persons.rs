@@ -61,10 +61,8 @@ impl LegalService {
     pub(super) async fn cases_of(&self, person: Uuid) -> Result<Vec<CaseRecord>, ServiceError> {
         let (legal, mut ids) = (self.kernel.ledger.legal(), BTreeSet::new());
         let keys = self.kernel.ledger.people().keys_of(person).await?;
-        let (Some(store), Some(first)) = (legal.persons(), keys.first()) else {
-            return Ok(Vec::new());
-        };
-        for dispute in store.disputes_of(first.key.thumbprint()).await? {
+        let Some(first) = keys.first() else { return Ok(Vec::new()) };
+        for dispute in self.kernel.ledger.persons().disputes_of(first.key.thumbprint()).await? {
             if let Dispute::Case(case) = dispute {
                 ids.insert(case);
             }
@@ -100,10 +98,9 @@ impl LegalService {
         person: Uuid,
     ) -> Result<BTreeSet<Uuid>, ServiceError> {
         let (ledger, mut cases) = (&self.kernel.ledger, BTreeSet::new());
-        let Some(store) = ledger.releases().overview() else { return Ok(cases) };
         for key in ledger.people().keys_of(person).await? {
             let key = key.key.thumbprint();
-            let deliveries = store.deliveries(key, PAGE).await?;
+            let deliveries = ledger.overview().deliveries(key, PAGE).await?;
             if deliveries.is_empty() {
                 continue;
             }
@@ -130,10 +127,16 @@ impl LegalService {
     /// A person's valid keys that own work which is not being erased.
     async fn keys_with_work(&self, person: Uuid) -> Result<Vec<Thumbprint>, ServiceError> {
         let mut found = Vec::new();
-        let Some(store) = self.kernel.ledger.legal().persons() else { return Ok(found) };
         for key in self.kernel.ledger.people().keys_of(person).await? {
             let id = key.key.thumbprint();
-            if key.revoked.is_none() && !store.work_of(id, Some(&key.program), 1).await?.is_empty()
+            if key.revoked.is_none()
+                && !self
+                    .kernel
+                    .ledger
+                    .persons()
+                    .work_of(id, Some(&key.program), 1)
+                    .await?
+                    .is_empty()
             {
                 found.push(id);
             }

@@ -112,8 +112,7 @@ impl NotificationsService {
 
     /// Replaces the lost keys whose requests have enough approvals, and tells their holders.
     pub(crate) async fn complete_recoveries(&self) -> Result<(), ServiceError> {
-        let Some(accounts) = self.kernel.ledger.accounts() else { return Ok(()) };
-        for request in accounts.approved_recoveries(self.kernel.now()).await? {
+        for request in self.kernel.ledger.accounts().approved_recoveries(self.kernel.now()).await? {
             match self.identity.complete_recovery(&request).await {
                 Ok(true) => {
                     let text = recovered_text(self.kernel.log.origin());

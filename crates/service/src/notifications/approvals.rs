@@ -108,10 +108,10 @@ impl NotificationsService {
         invited.invitation.expires_at = self.kernel.now() + INVITATION_SECONDS;
         let sender = self.identity.sender(program, grant.requested_by).await?;
         let message = self.invitation_mail(&invited, &sender, person, to).await?;
-        let store = self.identity.governance()?;
+        let store = self.kernel.ledger.governance();
         store.set_routes(&[invited.invitation.code_digest], LinkRoute::Mailbox).await?;
         let stored = [(invited.invitation, Some(message))];
-        if self.identity.directory()?.invite_all(program, &stored, None).await?.is_empty() {
+        if self.kernel.ledger.directory().invite_all(program, &stored, None).await?.is_empty() {
             return Ok(());
         }
         store.remove_request(grant.id).await?;
@@ -123,7 +123,7 @@ impl NotificationsService {
         if request.act != ApprovedAct::Grant {
             return Ok(());
         }
-        for unused in self.identity.directory()?.unused_invitations(&request.program).await? {
+        for unused in self.kernel.ledger.directory().unused_invitations(&request.program).await? {
             if unused.invitation.person == request.person {
                 self.kernel.ledger.cancel_invitation(unused.invitation.code_digest).await?;
             }

@@ -158,7 +158,7 @@ impl NotificationsService {
             is_emailed = Err(ServiceError::HasKey { program: program.clone() });
         }
         if is_emailed.is_ok() {
-            self.identity.governance()?.set_routes(&[*code_digest], LinkRoute::Mailbox).await?;
+            self.kernel.ledger.governance().set_routes(&[*code_digest], LinkRoute::Mailbox).await?;
             is_emailed = self.is_granted(&invited.invitation).await;
         }
         match is_emailed {
@@ -174,7 +174,7 @@ impl NotificationsService {
     pub(crate) async fn withhold_links(&self, invited: Vec<Invited>) -> Result<(), ServiceError> {
         let ids: Vec<Hash> = invited.iter().map(|it| it.invitation.code_digest).collect();
         for batch in ids.chunks(BATCH) {
-            self.identity.governance()?.set_routes(batch, LinkRoute::Mailbox).await?;
+            self.kernel.ledger.governance().set_routes(batch, LinkRoute::Mailbox).await?;
         }
         Ok(())
     }
@@ -361,7 +361,8 @@ impl NotificationsService {
             self.withhold_links(made.iter().map(|(_, invited)| invited.clone()).collect()).await?;
         }
         let keep_open_at = (mode != Mode::Resend).then(|| self.kernel.now());
-        let skipped = self.identity.directory()?.invite_all(program, &stored, keep_open_at).await?;
+        let skipped =
+            self.kernel.ledger.directory().invite_all(program, &stored, keep_open_at).await?;
         Ok(made
             .into_iter()
             .map(|(person, it)| (!skipped.contains(&person)).then_some(it))

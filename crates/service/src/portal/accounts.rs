@@ -10,6 +10,7 @@ use attestry_proof::{
     },
 };
 use attestry_store::{
+    full::FullLedger,
     ledger::{KeyRecord, Ledger},
     portal::AccountRecord,
 };
@@ -75,8 +76,8 @@ pub(super) fn recipient(account: Uuid) -> Thumbprint {
 }
 
 /// Revokes every account and removes its webhook.
-pub(crate) async fn revoke_all_accounts(ledger: &dyn Ledger) -> Result<(), ServiceError> {
-    let Some(store) = ledger.portal() else { return Ok(()) };
+pub(crate) async fn revoke_all_accounts(ledger: &FullLedger) -> Result<(), ServiceError> {
+    let store = ledger.portal();
     store.revoke_accounts(None).await?;
     for program in ledger.people().programs("", u32::MAX).await? {
         for account in store.accounts_in(&program.name).await? {
@@ -133,7 +134,7 @@ impl PortalService {
             created_at: self.kernel.now(),
         };
         let (by, known) = (admin.key.thumbprint(), self.service_accounts(admin, program).await?);
-        self.store()?.put_account(&new, by, self.kernel.log.head().size.0).await?;
+        self.kernel.ledger.portal().put_account(&new, by, self.kernel.log.head().size.0).await?;
         let account = self.account_named(admin, program, name).await?;
         if known.iter().any(|known| known.id == account.id && known.token_digest.is_none()) {
             // The webhook of a token that ended with its issuer's key.
@@ -166,7 +167,7 @@ impl PortalService {
         program: &str,
     ) -> Result<Vec<AccountRecord>, ServiceError> {
         self.kernel.authorize(Some(admin), Action::Invite, Thing::Program(program))?;
-        Ok(self.store()?.accounts_in(program).await?)
+        Ok(self.kernel.ledger.portal().accounts_in(program).await?)
     }
 
     /// Revokes an account's token and open invitations, and removes its webhook. Its drafts stay.
@@ -180,7 +181,7 @@ impl PortalService {
         name: &str,
     ) -> Result<(), ServiceError> {
         let account = self.account_named(admin, program, name).await?;
-        self.store()?.revoke_accounts(Some(account.id)).await?;
+        self.kernel.ledger.portal().revoke_accounts(Some(account.id)).await?;
         self.cancel_invitations(&account).await?;
         self.kernel.ledger.webhooks().drop_webhook(recipient(account.id)).await?;
         tracing::info!(program, name, by = %admin.key.thumbprint(), "service account revoked");
@@ -203,7 +204,7 @@ impl PortalService {
     /// # Errors
     /// [`ServiceError::Unauthenticated`] or a failing store.
     pub(super) async fn service_account(&self, token: &str) -> Result<AccountRecord, ServiceError> {
-        let found = self.store()?.account_with(token_digest(token)).await?;
+        let found = self.kernel.ledger.portal().account_with(token_digest(token)).await?;
         let refusal = |state: &str| ServiceError::Unauthenticated {
             reason: format!(
                 "the service account token {state}; ask an administrator for a new one"
@@ -213,7 +214,7 @@ impl PortalService {
         // The administrator who issued it has seen it.
         self.kernel.refresh_restrictions().await?;
         if self.kernel.restrictions.may_restrict(&account.program)
-            && let Some(issuer) = self.store()?.issuer_of(account.id).await?
+            && let Some(issuer) = self.kernel.ledger.portal().issuer_of(account.id).await?
             && self.kernel.restrictions.is_suspended(&*self.kernel.key(issuer).await?)
         {
             return Err(refusal("was issued by a key that is now suspended"));

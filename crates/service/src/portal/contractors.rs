@@ -85,7 +85,7 @@ impl PortalService {
     /// Unused invitations, expired ones included.
     async fn invitations_to(&self, person: Uuid) -> Result<Vec<Invitation>, ServiceError> {
         let mut invitations = Vec::new();
-        for digest in self.store()?.invitations_to(person).await? {
+        for digest in self.kernel.ledger.portal().invitations_to(person).await? {
             invitations.extend(self.kernel.ledger.open_invitation(digest, i64::MIN).await?);
         }
         Ok(invitations)
@@ -98,7 +98,8 @@ impl PortalService {
         profile: &PersonProfile,
     ) -> Result<Onboarding, ServiceError> {
         self.require_scope(account, Scope::Invite)?;
-        let (program, now, store) = (account.program.as_str(), self.kernel.now(), self.store()?);
+        let (program, now, store) =
+            (account.program.as_str(), self.kernel.now(), self.kernel.ledger.portal());
         let (issuer, open) = store.inviter_for(account.id, now).await?;
         self.kernel.authorize(
             Some(&*self.kernel.valid_key(issuer).await?),
@@ -160,7 +161,8 @@ impl PortalService {
         {
             return Ok(false);
         }
-        let drafts = self.store()?.drafts(Drafts::WaitingFor(person), None, u32::MAX).await?;
+        let drafts =
+            self.kernel.ledger.portal().drafts(Drafts::WaitingFor(person), None, u32::MAX).await?;
         Ok(drafts.iter().all(|draft| draft.account == account.id))
     }
 
@@ -169,9 +171,8 @@ impl PortalService {
         &self,
         account: &AccountRecord,
     ) -> Result<(), ServiceError> {
-        let Some(directory) = self.kernel.ledger.directory() else { return Ok(()) };
         let key = self.kernel.vault.submission_key(account.id).await?;
-        for unused in directory.unused_invitations(&account.program).await? {
+        for unused in self.kernel.ledger.directory().unused_invitations(&account.program).await? {
             if own_code(&key, &unused.invitation).is_some() {
                 self.kernel.ledger.cancel_invitation(unused.invitation.code_digest).await?;
             }

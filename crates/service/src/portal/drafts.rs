@@ -122,7 +122,8 @@ impl PortalService {
             return Err(ServiceError::Malformed { what: "the external ID", reason });
         }
         let content = new.content.checked()?;
-        let (store, key) = (self.store()?, self.kernel.vault.submission_key(account.id).await?);
+        let (store, key) =
+            (self.kernel.ledger.portal(), self.kernel.vault.submission_key(account.id).await?);
         let (id, vault_id) = ids_of(&key, external_id);
         let known = store.portal_draft(id).await?;
         if let Some(known) = &known
@@ -195,7 +196,7 @@ impl PortalService {
                 self.require_scope(account, Scope::Read)?;
                 vec![account.clone()]
             }
-            Actor::Member(key) => self.store()?.accounts_in(&key.program).await?,
+            Actor::Member(key) => self.kernel.ledger.portal().accounts_in(&key.program).await?,
         };
         let mut drafts = Vec::new();
         for account in accounts {
@@ -213,12 +214,8 @@ impl PortalService {
     }
 
     async fn require_room_for_draft(&self, account: &AccountRecord) -> Result<(), ServiceError> {
-        let (Some(limit), Some(usage)) =
-            (self.kernel.quotas().portal_drafts, self.kernel.ledger.usage())
-        else {
-            return Ok(());
-        };
-        if usage.waiting_drafts(account.id).await? < limit {
+        let Some(limit) = self.kernel.quotas().portal_drafts else { return Ok(()) };
+        if self.kernel.ledger.usage().waiting_drafts(account.id).await? < limit {
             return Ok(());
         }
         let says = format!(
@@ -246,7 +243,7 @@ impl PortalService {
         }
         let bound = Content::bound(known.id);
         let sealed = self.notifications.seal_beside(known.vault_id, &bound, content).await?;
-        if !self.store()?.change_draft(known.id, person, &sealed).await? {
+        if !self.kernel.ledger.portal().change_draft(known.id, person, &sealed).await? {
             return Err(ServiceError::OnHold { submission: known.id });
         }
         let (kept, mut dropped) = (content.digests(), uploaded);
@@ -273,10 +270,11 @@ impl PortalService {
         let file = self.listed_file(&draft, sha256).await?;
         self.legal.refuse_erased_here(draft.vault_id, &[sha256]).await?;
         self.refuse_banned(&file).await?;
-        if let (Actor::Account(account), Some(usage)) = (actor, self.kernel.ledger.usage())
+        if let Actor::Account(account) = actor
             && self.kernel.vault.upload_state(draft.vault_id, sha256).await?.is_none()
         {
-            let stored = async { Ok(usage.bytes_of_account(account.id).await?) };
+            let stored =
+                async { Ok(self.kernel.ledger.usage().bytes_of_account(account.id).await?) };
             self.kernel.count_storage(holder_of_account(account), file.size, stored).await?;
         }
         Ok((draft.vault_id, file.size))
@@ -376,7 +374,7 @@ impl PortalService {
             Actor::Member(key) => return self.drafts_to_sign(key, after, limit).await,
         };
         let mut drafts = Vec::new();
-        for draft in self.store()?.drafts(which, after, limit).await? {
+        for draft in self.kernel.ledger.portal().drafts(which, after, limit).await? {
             drafts.push(self.show(&draft, reader, false).await?);
         }
         Ok(drafts)
@@ -434,7 +432,7 @@ impl PortalService {
     }
 
     async fn stored(&self, id: Uuid) -> Result<PortalDraft, ServiceError> {
-        let draft = self.store()?.portal_draft(id).await?;
+        let draft = self.kernel.ledger.portal().portal_draft(id).await?;
         draft.filter(|_| !is_own_id(id)).ok_or_else(|| no_draft(id))
     }
 

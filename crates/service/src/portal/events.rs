@@ -150,7 +150,7 @@ impl PortalService {
     ) -> Result<Vec<Event>, ServiceError> {
         self.require_scope(account, Scope::Read)?;
         let mut events = Vec::new();
-        for it in self.store()?.events(account.id, after, limit).await? {
+        for it in self.kernel.ledger.portal().events(account.id, after, limit).await? {
             let external_id = self.external_id(account.id, it.draft, &it.external_id).await?;
             events.push(Event {
                 id: it.id,

@@ -69,11 +69,4 @@ impl PortalService {
             followed: events::Followed { until: LeafIndex(0), awaits_index: false }.into(),
         })
     }
-
-    fn store(&self) -> Result<&dyn Portal, ServiceError> {
-        self.kernel.ledger.portal().ok_or_else(|| ServiceError::Malformed {
-            what: "ledger",
-            reason: "it does not support service accounts".into(),
-        })
-    }
 }

@@ -17,7 +17,7 @@ impl Service {
         restored: LeafIndex,
         doubtful: &mut Doubtful,
     ) -> Result<(), ServiceError> {
-        let Some(store) = self.intake.duplicates() else { return Ok(()) };
+        let store = self.kernel.ledger.duplicates();
         let (mut lifted, quarantined) = (HashSet::<Hash>::new(), last_quarantines(records));
         for record in records.iter().rev() {
             if let Safeguard::Lifted { file } = record {

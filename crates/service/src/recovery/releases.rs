@@ -66,9 +66,7 @@ impl Service {
         release: &Journaled<'_>,
     ) -> Result<bool, ServiceError> {
         let (ledger, payload) = (&self.kernel.ledger, decode(release.payload)?);
-        let (Some(store), Payload::Release(stated)) =
-            (ledger.releases().lost(), Payload::parse(&payload, false)?)
-        else {
+        let Payload::Release(stated) = Payload::parse(&payload, false)? else {
             return Ok(false);
         };
         let stated = stated.body();
@@ -85,7 +83,8 @@ impl Service {
             purpose: stated.purpose,
             prepared_at: self.kernel.now(),
         };
-        store
+        ledger
+            .lost_releases()
             .prepare(
                 &draft,
                 (release.leaf, &payload),

@@ -162,8 +162,7 @@ impl ReleasesService {
             Action::ReadReleases,
             Thing::Program(&caller.program),
         )?;
-        let Some(store) = self.kernel.ledger.releases().overview() else { return Ok(Vec::new()) };
-        Ok(store.deliveries(caller.key.thumbprint(), RELEASES_MAX).await?)
+        Ok(self.kernel.ledger.overview().deliveries(caller.key.thumbprint(), RELEASES_MAX).await?)
     }
 
     /// A member that is no longer delivered is suspended, unless it is recalled or superseded.

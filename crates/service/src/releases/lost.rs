@@ -20,12 +20,10 @@ impl ReleasesService {
         &self,
         release: Uuid,
     ) -> Result<Option<Vec<u8>>, ServiceError> {
-        match self.kernel.ledger.releases().lost() {
-            Some(store) if !self.kernel.log.lineage().successions().is_empty() => {
-                Ok(store.payload(release).await?)
-            }
-            _ => Ok(None),
+        if self.kernel.log.lineage().successions().is_empty() {
+            return Ok(None);
         }
+        Ok(self.kernel.ledger.lost_releases().payload(release).await?)
     }
 
     pub(crate) async fn is_lost(&self, release: Uuid) -> Result<bool, ServiceError> {
@@ -48,8 +46,7 @@ impl ReleasesService {
     /// Journals the members of a release before its first download.
     pub(super) async fn journal_members(&self, release: &ReleaseTold) -> Result<(), ServiceError> {
         let (id, stated) = (release.record.id, Digest(release.record.leaf));
-        let Some(store) = self.kernel.ledger.releases().lost() else { return Ok(()) };
-        if store.is_downloaded(id).await? {
+        if self.kernel.ledger.lost_releases().is_downloaded(id).await? {
             return Ok(());
         }
         let payload =

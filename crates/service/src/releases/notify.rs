@@ -92,7 +92,7 @@ const fn wording(change: Change) -> (&'static str, &'static str, &'static str) {
 impl ReleasesService {
     /// Queues the notices for what was published since the last ones.
     pub(crate) async fn notify_consumers(&self) -> Result<(), ServiceError> {
-        let Some(store) = self.kernel.ledger.releases().recalls() else { return Ok(()) };
+        let store = self.kernel.ledger.recalls();
         let Some((range, submissions)) = store.unnotified(STATUSES_MAX).await? else {
             return Box::pin(self.notify_of_deferrals()).await;
         };
@@ -105,8 +105,8 @@ impl ReleasesService {
         let deferred =
             deferred.flat_map(|(_, (release, ids))| ids.iter().map(|id| (*id, release.id)));
         let deferred = Vec::from_iter(deferred);
-        if let Some(deferrals) = store.deferrals().filter(|_| !deferred.is_empty()) {
-            deferrals.note_deferred(&deferred, &[], &[]).await?;
+        if !deferred.is_empty() {
+            self.kernel.ledger.deferrals().note_deferred(&deferred, &[], &[]).await?;
         }
         store.note_notified(range, &messages).await?;
         Box::pin(self.notify_of_deferrals()).await
@@ -114,8 +114,7 @@ impl ReleasesService {
 
     /// Tells the recipients of old versions when a hold that only preserves begins or ends.
     async fn notify_of_deferrals(&self) -> Result<(), ServiceError> {
-        let recalls = self.kernel.ledger.releases().recalls();
-        let Some(store) = recalls.and_then(|it| it.deferrals()) else { return Ok(()) };
+        let store = self.kernel.ledger.deferrals();
         let mut notified = self.holds_notified.lock().await;
         let changes = Some(store.hold_changes().await?);
         if changes == *notified {

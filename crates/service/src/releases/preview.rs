@@ -109,9 +109,7 @@ impl ReleasesService {
         if releases.release(program, new.version).await?.is_some() {
             return Err(ServiceError::VersionTaken { version: new.version.to_owned() });
         }
-        let store = releases
-            .overview()
-            .ok_or_else(|| ServiceError::NotFound { what: "preview", id: program.to_owned() })?;
+        let store = self.kernel.ledger.overview();
         Box::pin(self.clearance.decide_pending(program)).await?;
         let notified = self.consumers_to_notify(program).await?.len();
         let (mut preview, mut after) = (Preview { name, notified, ..Preview::default() }, None);

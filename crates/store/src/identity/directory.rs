@@ -102,16 +102,10 @@ pub struct UsedInvitation {
 /// What the database must do for the directory. Slices hold a few hundred items at most.
 pub trait Directory: Send + Sync {
     /// The encrypted profiles of these people. The caller looks up those that are left out.
-    #[doc(hidden)]
-    fn profiles_among<'a>(&'a self, _persons: &'a [Uuid]) -> Answer<'a, Vec<SealedPerson>> {
-        Box::pin(async { Ok(Vec::new()) })
-    }
+    fn profiles_among<'a>(&'a self, persons: &'a [Uuid]) -> Answer<'a, Vec<SealedPerson>>;
 
-    /// The keys that own these submissions; `None` if the caller has to read their records.
-    #[doc(hidden)]
-    fn owners_among<'a>(&'a self, _submissions: &'a [Uuid]) -> Answer<'a, Option<Vec<Thumbprint>>> {
-        Box::pin(async { Ok(None) })
-    }
+    /// The keys that own these submissions.
+    fn owners_among<'a>(&'a self, submissions: &'a [Uuid]) -> Answer<'a, Vec<Thumbprint>>;
 
     /// Every key of a program, in order of enrollment.
     fn keys<'a>(&'a self, program: &'a str) -> Answer<'a, Vec<ListedKey>>;

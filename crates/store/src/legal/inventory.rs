@@ -41,10 +41,7 @@ pub trait Inventory: Send + Sync {
     fn items(&self) -> Answer<'_, Vec<ItemRecord>>;
 
     /// The stored bytes of the cases with attachments on which no officer has taken a step yet.
-    #[doc(hidden)]
-    fn unreviewed_attachment_bytes(&self) -> Answer<'_, u64> {
-        Box::pin(async { Ok(0) })
-    }
+    fn unreviewed_attachment_bytes(&self) -> Answer<'_, u64>;
 
     /// How many submissions of one program, or of all, are not being erased.
     fn count_submissions<'a>(&'a self, program: Option<&'a str>) -> Answer<'a, u64>;
@@ -58,6 +55,7 @@ pub trait Inventory: Send + Sync {
     /// The cases opened by a withdrawal that list a submission now.
     fn withdrawal_cases(&self, submission: Uuid) -> Answer<'_, Vec<CaseRecord>>;
 
-    /// Notes that a submission needs no case, unless something was stated about it after `said`.
-    fn note_no_case_due(&self, submission: Uuid, said: LeafIndex) -> Answer<'_, ()>;
+    /// Notes that a submission needs no case, unless something was stated about it after `said`. Returns whether the store
+    /// keeps such notes.
+    fn note_no_case_due(&self, submission: Uuid, said: LeafIndex) -> Answer<'_, bool>;
 }

@@ -191,26 +191,14 @@ pub trait Legal: Send + Sync {
         None
     }
 
-    /// How far cases reach. With `None`, the default, a quarantine blocks no copy, and a case recalls every release.
+    /// The built-in ledger, which has the stores that no released trait offers. See [`crate::full`].
     #[doc(hidden)]
-    fn scope(&self) -> Option<&dyn scope::Scope> {
+    fn built_in(&self) -> Option<&crate::full::SqlLedger> {
         None
     }
 
     /// What holds cover. With `None`, the default, a hold by search covers only the submissions that it names.
     fn coverage(&self) -> Option<&dyn coverage::Coverage> {
-        None
-    }
-
-    /// Whole persons. With `None`, the default, misuse suspends no work and only holds on work protect an identity.
-    #[doc(hidden)]
-    fn persons(&self) -> Option<&dyn persons::Persons> {
-        None
-    }
-
-    /// Everything stored. With `None`, the default, search and packs cover submissions only.
-    #[doc(hidden)]
-    fn inventory(&self) -> Option<&dyn inventory::Inventory> {
         None
     }
 

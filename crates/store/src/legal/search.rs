@@ -174,6 +174,12 @@ pub trait Texts: Send + Sync {
         Box::pin(async { Ok(Vec::new()) })
     }
 
+    /// Whether [`Self::find_with`] returns submissions in the order of [`Search::find`].
+    #[doc(hidden)]
+    fn has_order_of_search(&self) -> bool {
+        true
+    }
+
     /// The record of attempts to read files, if the store keeps one.
     #[doc(hidden)]
     fn attempts(&self) -> Option<&dyn Attempts> {
@@ -264,7 +270,7 @@ pub trait Texts: Send + Sync {
 
 /// What is known of the attempts to read a file.
 #[doc(hidden)]
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Attempt {
     /// How many runs of the service have begun one without an end.
     pub runs: u32,

@@ -84,15 +84,9 @@ pub trait Releases: Send + Sync {
         None
     }
 
-    /// With `None`, the default, a restore forgets the releases that it loses.
+    /// The built-in ledger, which has the stores that no released trait offers. See [`crate::full`].
     #[doc(hidden)]
-    fn lost(&self) -> Option<&dyn lost::LostReleases> {
-        None
-    }
-
-    /// Queries for pages. Without them there is no preview, and consumers see no open tasks.
-    #[doc(hidden)]
-    fn overview(&self) -> Option<&dyn overview::Overview> {
+    fn built_in(&self) -> Option<&crate::full::SqlLedger> {
         None
     }
 

@@ -118,10 +118,10 @@ impl Confidential for SqlLedger {
         *self.cipher.0.write().unwrap_or_else(PoisonError::into_inner) = Some(cipher);
     }
 
-    fn claim<'a>(&'a self, claim: &'a Claim) -> Answer<'a, ()> {
+    fn claim<'a>(&'a self, claim: &'a Claim) -> Answer<'a, bool> {
         async move {
             insert_claim(claim).execute(&self.writer).await?;
-            Ok(())
+            Ok(true)
         }
         .boxed()
     }

@@ -480,43 +480,7 @@ impl Ledger for SqlLedger {
         self.nodes.as_ref()
     }
 
-    fn usage(&self) -> Option<&dyn crate::usage::Usage> {
-        Some(self)
-    }
-
-    fn formats(&self) -> Option<&dyn crate::format::Formats> {
-        Some(self)
-    }
-
-    fn governance(&self) -> Option<&dyn crate::identity::governance::Governance> {
-        Some(self)
-    }
-
-    fn accounts(&self) -> Option<&dyn crate::identity::accounts::Accounts> {
-        Some(self)
-    }
-
-    fn confidential(&self) -> Option<&dyn Confidential> {
-        Some(self)
-    }
-
-    fn directory(&self) -> Option<&dyn crate::identity::directory::Directory> {
-        Some(self)
-    }
-
-    fn portal(&self) -> Option<&dyn crate::portal::Portal> {
-        Some(self)
-    }
-
-    fn sign_ins(&self) -> Option<&dyn crate::identity::sign_ins::SignIns> {
-        Some(self)
-    }
-
-    fn file_notes(&self) -> Option<&dyn crate::clearance::notes::FileNotes> {
-        Some(self)
-    }
-
-    fn claims_of_reviewers(&self) -> Option<&dyn crate::clearance::claims::ReviewClaims> {
+    fn built_in(&self) -> Option<&SqlLedger> {
         Some(self)
     }
 

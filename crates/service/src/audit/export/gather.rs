@@ -302,9 +302,8 @@ impl AuditService {
         // What began and ended before there was anything about the submission was never on it.
         for hold in self.kernel.ledger.legal().holds_about(submission).await? {
             // A hold by search covers a later match from the record of that match on.
-            if let Some(store) = self.kernel.ledger.legal().coverage()
-                && store.matched_at(hold, submission).await?.is_some_and(|at| at.0 >= size.0)
-            {
+            let matched = self.kernel.ledger.coverage().matched_at(hold, submission).await?;
+            if matched.is_some_and(|at| at.0 >= size.0) {
                 continue;
             }
             let record = self.kernel.ledger.legal().hold(hold).await?;

@@ -216,10 +216,12 @@ impl AuditService {
             let how = Enrollment::Recovered(officers.iter().map(ToString::to_string).collect());
             return Ok((!officers.is_empty()).then_some((how, officers)));
         }
-        let directory = ledger.directory().filter(|_| said.basis == EnrolmentBasis::Invitation);
-        let Some(directory) = directory else { return Ok(None) };
+        if said.basis != EnrolmentBasis::Invitation {
+            return Ok(None);
+        }
         let holder = self.kernel.key(key).await?.person;
-        let Some(used) = directory.used_invitation(key, holder).await? else { return Ok(None) };
+        let used = ledger.directory().used_invitation(key, holder).await?;
+        let Some(used) = used else { return Ok(None) };
         let Some(by) = used.inviter else {
             return Ok(Some((Enrollment::SingleSignOn, Vec::new())));
         };

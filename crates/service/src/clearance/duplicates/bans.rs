@@ -87,9 +87,7 @@ impl ClearanceService {
             (Vec::new(), None)
         };
         let fingerprints = self.intake.file_fingerprints(&bannable).await?;
-        if self.intake.duplicates().is_none() {
-            return Ok(Consequences { fingerprints, ..Consequences::default() });
-        }
+
         regroup().await;
         let reach = Reach::of_erasure(is_objection);
         let (contents, files) =

@@ -37,7 +37,7 @@ pub(in crate::clearance) struct Followed {
 impl ClearanceService {
     /// Flags the copies of newly claimed content, and checks the flagged ones again when a claim has ended.
     pub(crate) async fn follow_claims(&self) -> Result<(), ServiceError> {
-        let Some(store) = self.kernel.ledger.legal().scope() else { return Ok(()) };
+        let store = self.kernel.ledger.scope();
         let mut followed = self.followed_claims.lock().await;
         let step = store.last_case_step().await?;
         if step == followed.until {
@@ -161,8 +161,7 @@ impl ClearanceService {
         texts: &[&Examined],
     ) -> Result<BTreeMap<Hash, Claim>, ServiceError> {
         let mut disputed = BTreeMap::new();
-        let Some(store) = self.kernel.ledger.legal().scope() else { return Ok(disputed) };
-        let mut claims = store.claims().await?;
+        let mut claims = self.kernel.ledger.scope().claims().await?;
         claims.retain(|it| it.submission != submission);
         if claims.is_empty() {
             return Ok(disputed);

@@ -10,7 +10,7 @@ use crate::{
 impl ClearanceService {
     /// Flags the duplicates that a slow or failed read had hidden, and decides about them again.
     pub(crate) async fn compare_late_texts(&self) -> Result<(), ServiceError> {
-        let Some(attempts) = self.intake.attempts() else { return Ok(()) };
+        let attempts = self.kernel.ledger.attempts();
         for late in attempts.late().await? {
             let compare = async {
                 if self.compare_late(late.submission).await? {

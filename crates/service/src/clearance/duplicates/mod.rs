@@ -119,7 +119,7 @@ impl ClearanceService {
         is_late: bool,
     ) -> Result<Compared, ServiceError> {
         // What is being erased has no files to compare, and may have no key.
-        if self.intake.duplicates().is_none() || self.is_destroyed(record.id).await? {
+        if self.is_destroyed(record.id).await? {
             return Ok(Compared::default());
         }
         let contents = match self.contents(record.id, about).await {

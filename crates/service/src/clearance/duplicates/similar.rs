@@ -162,9 +162,8 @@ impl ClearanceService {
 
     /// Removes a ban and the flags that it caused, also on edited copies, and decides about those submissions again.
     pub(crate) async fn lift(&self, fingerprint: Hash, sha256: Hash) -> Result<(), ServiceError> {
-        let Some(store) = self.intake.duplicates() else { return Ok(()) };
         let mut flags = Vec::new();
-        for erased in store.erased_from(fingerprint).await? {
+        for erased in self.kernel.ledger.duplicates().erased_from(fingerprint).await? {
             flags.extend(self.intake.flagged_for(erased).await?);
         }
         flags.retain(|it| it.flag == Flag::ErasedContent);

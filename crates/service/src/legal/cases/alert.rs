@@ -31,7 +31,7 @@ impl LegalService {
     /// Routes the open notices that are new or have moved on, or all of them if the staff has changed. A failure
     /// is logged; the next call tries again.
     pub(crate) async fn route_notices(&self) {
-        let Some(notices) = self.kernel.ledger.notices() else { return };
+        let notices = self.kernel.ledger.notices();
         if let Err(error) = self.route_unrouted(notices).await {
             setback::note("public notices could not be routed", &error);
         }
@@ -155,11 +155,12 @@ impl LegalService {
         &self,
         caller: &KeyRecord,
     ) -> Result<u32, ServiceError> {
-        let notices = self.kernel.ledger.notices().filter(|_| caller.roles.contains(Role::Admin));
-        let Some(notices) = notices else { return Ok(0) };
+        if !caller.roles.contains(Role::Admin) {
+            return Ok(0);
+        }
         self.route_notices().await;
         let program = Some(caller.program.as_str()).filter(|program| *program != OPERATIONS);
-        Ok(notices.unhandled(program).await?)
+        Ok(self.kernel.ledger.notices().unhandled(program).await?)
     }
 
     /// How many legal officers can act in a program; without one, on a public notice that names no submission.
@@ -167,7 +168,7 @@ impl LegalService {
         &self,
         program: Option<&str>,
     ) -> Result<usize, ServiceError> {
-        let Some(notices) = self.kernel.ledger.notices() else { return Ok(0) };
+        let notices = self.kernel.ledger.notices();
         let staff = self.staff(notices).await?;
         let referral = staff.referral(&[]);
         let program = program.or(referral.as_deref()).unwrap_or(OPERATIONS);
@@ -176,7 +177,7 @@ impl LegalService {
 
     /// Whether `operations` lacks a legal officer, so that some notices could reach no one.
     pub(in crate::legal) async fn lacks_notice_officer(&self) -> Result<bool, ServiceError> {
-        let Some(notices) = self.kernel.ledger.notices() else { return Ok(false) };
+        let notices = self.kernel.ledger.notices();
         Ok(!self.staff(notices).await?.has_officer_of(OPERATIONS))
     }
 }

@@ -80,12 +80,9 @@ impl LegalService {
     /// Anyone can file a notice, so those on which no officer has acted share one limit on storage.
     async fn require_share(&self, record: &CaseRecord, bytes: u64) -> Result<(), ServiceError> {
         let is_unreviewed = matches!(record.state, CaseState::Received | CaseState::Acknowledged);
-        let Some(inventory) = self.kernel.ledger.legal().inventory().filter(|_| is_unreviewed)
-        else {
-            return Ok(());
-        };
-        if inventory.unreviewed_attachment_bytes().await? + bytes
-            <= self.attachment_bytes_max.load(Ordering::Relaxed)
+        if !is_unreviewed
+            || self.kernel.ledger.inventory().unreviewed_attachment_bytes().await? + bytes
+                <= self.attachment_bytes_max.load(Ordering::Relaxed)
         {
             return Ok(());
         }

@@ -219,9 +219,9 @@ impl LegalService {
             findings.claimant = self.notice_line(record, "claimant").await?;
             findings.organization = self.notice_line(record, "employer").await?;
         }
-        let drafts = match (self.kernel.ledger.legal().inventory(), only) {
-            (Some(store), None) => store.draft_erasures(case).await?,
-            _ => Vec::new(),
+        let drafts = match only {
+            None => self.kernel.ledger.inventory().draft_erasures(case).await?,
+            Some(_) => Vec::new(),
         };
         for (draft, vault_id, _) in drafts.iter().take(SUBMISSIONS_MAX) {
             let found =

@@ -81,16 +81,7 @@ impl LegalService {
     }
 
     async fn unconfirmed(&self, request: &RecipientRecord) -> Result<Vec<Uuid>, ServiceError> {
-        let ledger = &self.kernel.ledger;
-        Ok(match ledger.releases().overview() {
-            Some(store) => store.unconfirmed(request, EXAMINED_MAX).await?,
-            None => {
-                ledger
-                    .recipients()
-                    .concerned_in(request.case, request.release.id, NAMED_MAX)
-                    .await?
-            }
-        })
+        Ok(self.kernel.ledger.overview().unconfirmed(request, EXAMINED_MAX).await?)
     }
 
     async fn deletable(&self, request: &RecipientRecord) -> Result<Vec<Uuid>, ServiceError> {

@@ -71,13 +71,11 @@ impl LegalService {
         (case, list): (Uuid, Option<Hash>),
         targets: &[ConcernedSubmission],
     ) -> Result<(), ServiceError> {
-        let Some((store, list)) = self.kernel.ledger.legal().scope().zip(list) else {
-            return Ok(());
-        };
+        let Some(list) = list else { return Ok(()) };
         for target in targets {
             let spared = self.releases_without(target).await?;
             if !spared.is_empty() {
-                store.spare((case, list), target.submission, &spared).await?;
+                self.kernel.ledger.scope().spare((case, list), target.submission, &spared).await?;
             }
         }
         Ok(())
@@ -88,12 +86,11 @@ impl LegalService {
         &self,
         target: &ConcernedSubmission,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        let names_files = target.files.as_ref().is_some_and(|it| !it.is_empty());
-        let Some(store) = self.kernel.ledger.legal().scope().filter(|_| names_files) else {
+        if target.files.as_ref().is_none_or(Vec::is_empty) {
             return Ok(Vec::new());
-        };
+        }
         let submission = target.submission;
-        let released = store.released_lists(submission).await?;
+        let released = self.kernel.ledger.scope().released_lists(submission).await?;
         if released.is_empty() || self.clearance.is_destroyed(submission).await? {
             return Ok(Vec::new());
         }

@@ -96,10 +96,9 @@ impl LegalService {
         &self,
         record: &CaseRecord,
     ) -> Result<bool, ServiceError> {
-        let Some(store) = self.intake.duplicates() else { return Ok(true) };
         let concerned = self.concerned_by(record.id).await?;
         for copy in attestry_store::sets::try_in_sets(
-            concerned.iter().map(|it| store.flagged_for(it.submission)),
+            concerned.iter().map(|it| self.kernel.ledger.duplicates().flagged_for(it.submission)),
         )
         .await?
         .concat()

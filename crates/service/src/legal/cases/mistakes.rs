@@ -28,8 +28,7 @@ impl LegalService {
         office: &str,
         id: Uuid,
     ) -> Result<ServiceError, ServiceError> {
-        let Some(store) = self.kernel.ledger.legal().scope() else { return Ok(no_submission(id)) };
-        let like = self.in_office(office, &store.ids_like(id).await?).await?;
+        let like = self.in_office(office, &self.kernel.ledger.scope().ids_like(id).await?).await?;
         Ok(match nearest(id.as_bytes(), like, |it| it.as_bytes()) {
             Some(meant) => ServiceError::NotFound {
                 what: "submission",

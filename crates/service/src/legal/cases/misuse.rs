@@ -24,7 +24,7 @@ const PAGE: u32 = 100;
 impl LegalService {
     /// Acts on every revocation that was not acted on yet. Idempotent.
     pub(crate) async fn follow_revocations(&self) -> Result<(), ServiceError> {
-        let Some(store) = self.kernel.ledger.legal().persons() else { return Ok(()) };
+        let store = self.kernel.ledger.persons();
         while !store.revocations_due(1).await?.is_empty() {
             let _alone = self.following_revocations.lock().await;
             let follow = async {

@@ -14,10 +14,8 @@ impl LegalService {
         case: Uuid,
     ) -> Result<ErasureProgress, ServiceError> {
         let record = self.case_for_outsider(officer, case).await?;
-        let [total, ordered, searched, erased, held] = match self.kernel.ledger.legal().scope() {
-            Some(store) => store.erasure_stages(case).await?,
-            None => [0; 5],
-        };
+        let [total, ordered, searched, erased, held] =
+            self.kernel.ledger.scope().erasure_stages(case).await?;
         let mut failed = Vec::from_iter(
             self.stuck_orders.lock().values().filter(|it| it.case == case).map(|it| it.submission),
         );

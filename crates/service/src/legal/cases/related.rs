@@ -130,7 +130,7 @@ impl LegalService {
         let malformed = |reason: String| ServiceError::Malformed { what: "reason", reason };
         Line::new(reason.trim()).map_err(|error| malformed(error.to_string()))?;
         let none = || ServiceError::NotFound { what: "ban on the file", id: sha256.to_hex() };
-        let store = self.intake.duplicates().ok_or_else(none)?;
+        let store = self.kernel.ledger.duplicates();
         let ban = store.bans(&self.intake.file_fingerprints(&[sha256]).await?).await?.pop();
         let ban = ban.ok_or_else(none)?;
         // A restore keeps the ban of a case that it loses.

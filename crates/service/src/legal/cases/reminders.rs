@@ -79,8 +79,10 @@ type Digests = BTreeMap<(Uuid, Kind), Digest>;
 impl LegalService {
     /// Queues the e-mails that are due.
     pub(crate) async fn remind_officers(&self) -> Result<(), ServiceError> {
-        let notices = self.kernel.ledger.notices().filter(|_| self.notifications.can_send());
-        let Some(notices) = notices else { return Ok(()) };
+        if !self.notifications.can_send() {
+            return Ok(());
+        }
+        let notices = self.kernel.ledger.notices();
         let open = self.with_deadlines(self.kernel.ledger.legal().open_cases(None).await?)?;
         if open.is_empty() {
             return Ok(());
@@ -114,9 +116,10 @@ impl LegalService {
         if events.is_empty() {
             return Ok(());
         }
-        let referral = match (record.channel, self.kernel.ledger.notices()) {
-            (CaseChannel::Notice, Some(notices)) => {
-                staff.referral_of(notices, record, &self.submissions_meant(record).await?).await?
+        let referral = match record.channel {
+            CaseChannel::Notice => {
+                let about = self.submissions_meant(record).await?;
+                staff.referral_of(self.kernel.ledger.notices(), record, &about).await?
             }
             _ => None,
         };

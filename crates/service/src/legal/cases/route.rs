@@ -117,7 +117,7 @@ impl LegalService {
         caller: &KeyRecord,
         record: &CaseRecord,
     ) -> Result<bool, ServiceError> {
-        let Some(notices) = self.kernel.ledger.notices() else { return Ok(false) };
+        let notices = self.kernel.ledger.notices();
         if record.channel != CaseChannel::Notice
             || !self.kernel.handles_cases_of(caller, &caller.program)
         {
@@ -158,12 +158,11 @@ impl LegalService {
         case: Uuid,
         submissions: Vec<Uuid>,
     ) -> Result<(), ServiceError> {
-        match self.kernel.ledger.notices().filter(|_| !submissions.is_empty()) {
-            Some(notices) => {
-                Ok(notices.add_leads(case, &self.kernel.leads_of(submissions).await?).await?)
-            }
-            None => Ok(()),
+        if submissions.is_empty() {
+            return Ok(());
         }
+        let leads = self.kernel.leads_of(submissions).await?;
+        Ok(self.kernel.ledger.notices().add_leads(case, &leads).await?)
     }
 }
 

@@ -242,11 +242,9 @@ impl LegalService {
         before: LeafIndex,
         limit: u32,
     ) -> Result<Vec<CaseRecord>, ServiceError> {
-        let Some((program, notices)) = program.zip(self.kernel.ledger.notices()) else {
-            return Ok(Vec::new());
-        };
+        let Some(program) = program else { return Ok(Vec::new()) };
         self.route_notices().await;
-        Ok(notices.routed_to(program, before, limit).await?)
+        Ok(self.kernel.ledger.notices().routed_to(program, before, limit).await?)
     }
 
     /// As [`Self::cases`], each with the states it came to and the times that run.

@@ -34,10 +34,10 @@ impl LegalService {
     /// Opens the case that a submission's withdrawals need, or notes that they need none.
     pub(super) async fn open_withdrawal_case(&self, submission: Uuid) -> Result<(), ServiceError> {
         let Some(record) = self.kernel.ledger.submission(submission).await? else { return Ok(()) };
-        if let Some(store) = self.kernel.ledger.legal().inventory()
-            && !self.needs_case(store, &record).await?
+        if !self.needs_case(&record).await?
+            && self.kernel.ledger.inventory().note_no_case_due(submission, record.said).await?
         {
-            return Ok(store.note_no_case_due(submission, record.said).await?);
+            return Ok(());
         }
         let new = NewCase {
             program: record.program,
@@ -56,12 +56,8 @@ impl LegalService {
         }
     }
 
-    async fn needs_case(
-        &self,
-        store: &dyn Inventory,
-        record: &SubmissionRecord,
-    ) -> Result<bool, ServiceError> {
-        let cases = store.withdrawal_cases(record.id).await?;
+    async fn needs_case(&self, record: &SubmissionRecord) -> Result<bool, ServiceError> {
+        let cases = self.kernel.ledger.inventory().withdrawal_cases(record.id).await?;
         if record.lifecycle().is_withdrawn() && cases.is_empty() {
             return Ok(true);
         }

@@ -321,7 +321,6 @@ impl LegalService {
         before: &Registry,
         now: &Registry,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        let Some(store) = self.intake.duplicates() else { return Ok(Vec::new()) };
         let mut waiting = Vec::new();
         for program in now.programs.keys() {
             let lifted = before.excluded_keys(program) - now.excluded_keys(program);
@@ -329,7 +328,7 @@ impl LegalService {
                 if record.current_review().is_some_and(|it| it.accepted)
                     && !record.lifecycle().is_withdrawn()
                 {
-                    store.decide_again(record.id).await?;
+                    self.kernel.ledger.duplicates().decide_again(record.id).await?;
                     waiting.push(record.id);
                 }
             }

@@ -37,9 +37,8 @@ impl LegalService {
         program: Option<&str>,
         stated: &Stated,
     ) -> Result<Vec<ReaderFailure>, ServiceError> {
-        let Some(texts) = self.intake.texts() else { return Ok(Vec::new()) };
         let mut found = Vec::new();
-        for (id, _) in texts.unread(program, UNREAD_LISTED).await?.newest {
+        for (id, _) in self.kernel.ledger.texts().unread(program, UNREAD_LISTED).await?.newest {
             found.push((None, id, id, self.intake.failed_files_for(officer, id).await?));
         }
         let mut listed = 0;

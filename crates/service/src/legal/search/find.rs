@@ -277,11 +277,11 @@ impl LegalService {
             }
         }
         let mut answer = search.answer;
-        let unread = match self.intake.texts() {
-            Some(texts) if is_in_text && answer.next.is_none() => {
-                texts.unread(answer.program.as_deref(), UNREAD_LISTED).await?
+        let unread = match is_in_text && answer.next.is_none() {
+            true => {
+                self.kernel.ledger.texts().unread(answer.program.as_deref(), UNREAD_LISTED).await?
             }
-            _ => UnreadTexts::default(),
+            false => UnreadTexts::default(),
         };
         answer.unread += unread.total;
         // Together, so that they share a commit.

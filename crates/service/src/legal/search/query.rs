@@ -163,7 +163,7 @@ impl LegalService {
         key: Thumbprint,
     ) -> Result<Vec<Person>, ServiceError> {
         let (key, mut found) = (self.kernel.key(key).await?, Vec::new());
-        let profile = match key.person.filter(|_| self.kernel.ledger.directory().is_some()) {
+        let profile = match key.person {
             Some(person) => self.identity.profile(person).await?,
             None => None,
         };
@@ -193,7 +193,7 @@ impl LegalService {
         let may = self.kernel.authorize(Some(officer), Action::ReadMembers, Thing::Program(within));
         let query = query.trim_matches('"');
         let sought = words(query);
-        if may.is_err() || sought.is_empty() || self.kernel.ledger.directory().is_none() {
+        if may.is_err() || sought.is_empty() {
             return Ok(Vec::new());
         }
         let programs = match program {

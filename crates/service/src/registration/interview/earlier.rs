@@ -51,8 +51,7 @@ impl RegistrationService {
         caller: &KeyRecord,
         submission: Uuid,
     ) -> Result<bool, ServiceError> {
-        let Some(portal) = self.kernel.ledger.portal() else { return Ok(false) };
-        let draft = portal.portal_draft(submission).await?;
+        let draft = self.kernel.ledger.portal().portal_draft(submission).await?;
         Ok(draft.is_some_and(|draft| draft.person == caller.person))
     }
 

@@ -278,7 +278,7 @@ impl Directory for SqlLedger {
         .boxed()
     }
 
-    fn owners_among<'a>(&'a self, submissions: &'a [Uuid]) -> Answer<'a, Option<Vec<Thumbprint>>> {
+    fn owners_among<'a>(&'a self, submissions: &'a [Uuid]) -> Answer<'a, Vec<Thumbprint>> {
         async move {
             let sql = format!(
                 "SELECT DISTINCT owner FROM submissions WHERE id IN {}",
@@ -289,7 +289,7 @@ impl Directory for SqlLedger {
                     query.bind(id.as_bytes().as_slice())
                 });
             let rows: Vec<Vec<u8>> = query.fetch_all(&self.readers).await?;
-            rows.iter().map(|it| thumbprint_of(it)).collect::<Result<_, _>>().map(Some)
+            rows.iter().map(|it| thumbprint_of(it)).collect()
         }
         .boxed()
     }

@@ -115,10 +115,10 @@ impl Inventory for SqlLedger {
         .boxed()
     }
 
-    fn note_no_case_due(&self, submission: Uuid, said: LeafIndex) -> Answer<'_, ()> {
+    fn note_no_case_due(&self, submission: Uuid, said: LeafIndex) -> Answer<'_, bool> {
         let query =
             db::query("UPDATE submissions SET case_due = 0 WHERE id = ? AND said_index = ?");
         let query = query.bind(submission.as_bytes().to_vec()).bind(number(said.0));
-        async move { Ok(query.execute(&self.writer).await.map(drop)?) }.boxed()
+        async move { Ok(query.execute(&self.writer).await.map(|_| true)?) }.boxed()
     }
 }

@@ -248,19 +248,11 @@ impl Legal for SqlLedger {
         Some(self)
     }
 
-    fn scope(&self) -> Option<&dyn crate::legal::scope::Scope> {
+    fn built_in(&self) -> Option<&SqlLedger> {
         Some(self)
     }
 
     fn coverage(&self) -> Option<&dyn crate::legal::coverage::Coverage> {
-        Some(self)
-    }
-
-    fn persons(&self) -> Option<&dyn crate::legal::persons::Persons> {
-        Some(self)
-    }
-
-    fn inventory(&self) -> Option<&dyn crate::legal::inventory::Inventory> {
         Some(self)
     }
 

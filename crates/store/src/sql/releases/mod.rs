@@ -234,11 +234,7 @@ impl Releases for SqlLedger {
         Some(self)
     }
 
-    fn lost(&self) -> Option<&dyn crate::releases::lost::LostReleases> {
-        Some(self)
-    }
-
-    fn overview(&self) -> Option<&dyn Overview> {
+    fn built_in(&self) -> Option<&SqlLedger> {
         Some(self)
     }
 
