@@ -5,6 +5,7 @@
 // What a test prints is shown when it fails, and says which case it was.
 #![allow(clippy::unwrap_used, clippy::print_stdout)]
 #![allow(clippy::disallowed_fields, reason = "tests check the flags without the rules")]
+#![allow(clippy::disallowed_methods, reason = "tests wrap a ledger and its stores")]
 
 mod api;
 mod cli;

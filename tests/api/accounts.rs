@@ -295,13 +295,20 @@ async fn one_officer_is_not_enough_for_staff_for_an_officers_link_or_after_a_dec
     ask_for_link(&server, ADA).await.status(202);
     let code = code_for(&mut post, ADA).await;
     let declined = request(&mut post, &code).await;
-    let decline =
-        server.service.decline_recovery(&officer, contractor.thumbprint(), declined.thumbprint());
+    let decline = server.service.identity.decline_recovery(
+        &officer,
+        contractor.thumbprint(),
+        declined.thumbprint(),
+    );
     decline.await.unwrap();
     is_refused(&contractor, &declined).await;
 
-    let code =
-        server.service.create_recovery_link(&officer, contractor.thumbprint()).await.unwrap();
+    let code = server
+        .service
+        .identity
+        .create_recovery_link(&officer, contractor.thumbprint())
+        .await
+        .unwrap();
     by_link(&server, &code).await.refused(NOT_FOUND);
     let by_officers_link = request(&mut post, &code).await;
     is_refused(&contractor, &by_officers_link).await;

@@ -208,6 +208,7 @@ async fn under_dual_control_one_administrator_is_not_everybody() {
     assert!(
         server
             .service
+            .identity
             .create_recovery_link(
                 &server.service.key(lena.thumbprint()).await.unwrap(),
                 ada.thumbprint()

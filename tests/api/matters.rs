@@ -135,8 +135,9 @@ async fn documents_lead_to_their_work_and_an_unusable_one_is_named() {
         work(server, owner, "Corvane", json!({ "named": "Halvorsen Freight AS" }), "A plan.").await;
     let copied = work(server, owner, "Corvane", Value::Null, original).await;
     work(server, owner, "Deer", json!({ "named": "Halvorsen Dental" }), "Unrelated.").await;
-    while server.service.follow_log().await.unwrap() || server.service.read_texts().await.unwrap() {
-    }
+    while server.service.follow_log().await.unwrap()
+        || server.service.intake.read_texts().await.unwrap()
+    {}
     let case = open(server, officer, "trade-secret").await;
     for (role, name, bytes) in [
         ("letter", "letter.pdf", &letter()[..]),
@@ -513,8 +514,9 @@ async fn exhibits_in_a_letter_are_searched_as_samples() {
     let (server, officer) = (&scene.server, &scene.first);
     let original = "Our tariff for chilled salmon from the northern depots rises by nine percent in March, while the rebate for empty return loads ends";
     let copied = work(server, &scene.owner, "Corvane", Value::Null, original).await;
-    while server.service.follow_log().await.unwrap() || server.service.read_texts().await.unwrap() {
-    }
+    while server.service.follow_log().await.unwrap()
+        || server.service.intake.read_texts().await.unwrap()
+    {}
     let mail = format!(
         "From: v@example.org\r\nTo: l@example.org\r\nSubject: Our tariff\r\nMIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n\
          --b\r\nContent-Type: text/plain\r\n\r\nSee the exhibit.\r\n\

@@ -52,8 +52,9 @@ pub async fn work(
 }
 
 async fn search(server: &Server, by: &Member, words: &str) -> Value {
-    while server.service.follow_log().await.unwrap() || server.service.read_texts().await.unwrap() {
-    }
+    while server.service.follow_log().await.unwrap()
+        || server.service.intake.read_texts().await.unwrap()
+    {}
     let call = server
         .post("/api/v1/searches/content?purpose=legal")
         .json(&json!({ "search": { "words": words } }));

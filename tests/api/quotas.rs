@@ -108,8 +108,9 @@ async fn one_member_has_two_reads_computed_at_once_and_delays_nothing_else() {
         .set_quotas(Quotas { requests_per_second: NonZeroU32::new(500), ..Quotas::default() });
     let key = async || server.service.key(server.contractor().await.thumbprint()).await.unwrap();
     let (ann, ben) = (key().await, key().await);
-    let admit =
-        async |key, is_read| server.service.admit_member(key, is_read).await.unwrap().unwrap();
+    let admit = async |key, is_read| {
+        server.service.identity.admit_member(key, is_read).await.unwrap().unwrap()
+    };
     let (first, _second) = (admit(&ann, true).await, admit(&ann, true).await);
     let mut third = Box::pin(admit(&ann, true));
     assert!((&mut third).now_or_never().is_none());

@@ -82,6 +82,6 @@ async fn other_work_is_scanned_indexed_and_cleared_meanwhile() {
     engine.state.lock().unwrap().1 = true;
     engine.changed.notify_all();
     until("it is scanned too", async || record(&slow).await.scan.is_some()).await;
-    until("it is indexed too", async || !server.service.read_texts().await.unwrap()).await;
+    until("it is indexed too", async || !server.service.intake.read_texts().await.unwrap()).await;
     assert_eq!(engine.state.lock().unwrap().0, 1, "scan and index share what OCR read");
 }

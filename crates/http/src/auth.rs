@@ -254,7 +254,7 @@ fn explain_restriction(app: &AppState, parts: &Parts, key: &KeyRecord) -> Result
 /// The enrolled key whose token this is, and what the token says. It is not spent yet.
 async fn by_token(app: &AppState, parts: &Parts) -> Result<(Arc<KeyRecord>, Claims), Problem> {
     let (token, kid) = token(&parts.headers)?;
-    let key = app.service.acting_key(kid).await.map_err(|error| match error {
+    let key = app.service.kernel.acting_key(kid).await.map_err(|error| match error {
         ServiceError::RevokedKey { at, .. } => {
             unauthenticated(error.to_string()).because(Cause::KeyRevoked { entry: at.0 })
         }
@@ -281,7 +281,7 @@ pub(super) async fn answer_challenge(
             "the token must include a nonce; request one with POST /api/v1/sessions/challenges",
         )
     })?;
-    app.service.redeem_challenge(nonce, key.key.thumbprint()).await?;
+    app.service.identity.redeem_challenge(nonce, key.key.thumbprint()).await?;
     spend(app, &claims, &key.key).await?;
     Ok(key)
 }

@@ -66,8 +66,11 @@ fn register_zeros() {
 /// All metrics as text. How it is with checkpoints is looked up now: where none is signed any more, nothing happens
 /// that would be counted.
 pub(super) async fn render(app: &AppState) -> String {
-    let (not_ready, failing, ()) =
-        tokio::join!(probes::not_ready(app), app.service.failing_dependencies(), count_work(app));
+    let (not_ready, failing, ()) = tokio::join!(
+        probes::not_ready(app),
+        app.service.audit.failing_dependencies(),
+        count_work(app)
+    );
     let flag = |is_set: bool| f64::from(u8::from(is_set));
     metrics::gauge!("attestry_ready").set(flag(not_ready.is_none()));
     metrics::gauge!("attestry_log_stopped").set(flag(probes::not_live(app).is_some()));
@@ -88,13 +91,14 @@ pub(super) async fn render(app: &AppState) -> String {
 /// Without the database, the last values stay.
 async fn count_work(app: &AppState) {
     let count = async {
-        let backed_up_at = app.service.backed_up_at().await?.unwrap_or(0);
+        let backed_up_at = app.service.audit.backed_up_at().await?.unwrap_or(0);
         metrics::gauge!("attestry_backup_timestamp_seconds").set(backed_up_at as f64);
         app.service.log().refuse_if_lost()?;
-        let (pending, waiting_s) = app.service.erasure_backlog().await?;
+        let (pending, waiting_s) = app.service.audit.erasure_backlog().await?;
         metrics::gauge!("attestry_erasures_pending").set(pending as f64);
         metrics::gauge!("attestry_erasure_waiting_seconds").set(waiting_s as f64);
-        metrics::gauge!("attestry_cases_overdue").set(app.service.overdue_cases().await? as f64);
+        metrics::gauge!("attestry_cases_overdue")
+            .set(app.service.legal.overdue_cases().await? as f64);
         Ok::<_, ServiceError>(())
     };
     match tokio::time::timeout(probes::DATABASE_WAIT_MAX, count).await {

@@ -40,7 +40,7 @@ async fn diagnose(app: &AppState, body_bytes: u64, problem: Problem) -> Option<P
         return None;
     }
     app.service.suspect_dependencies();
-    if !problem.is("timeout") && app.service.is_disk_full(body_bytes).await {
+    if !problem.is("timeout") && app.service.audit.is_disk_full(body_bytes).await {
         let detail = "the service's disk is full; try again once its operator has freed space";
         let full = Problem::new(StatusCode::SERVICE_UNAVAILABLE, "disk-full", "Disk full", detail);
         return Some(full.retry_after(RETRY_AFTER_S));
@@ -48,7 +48,7 @@ async fn diagnose(app: &AppState, body_bytes: u64, problem: Problem) -> Option<P
     if problem.names_dependency() {
         return None;
     }
-    let failing = app.service.failing_dependencies().await;
+    let failing = app.service.audit.failing_dependencies().await;
     if failing.is_empty() {
         return None;
     }

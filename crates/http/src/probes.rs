@@ -33,7 +33,7 @@ pub(crate) async fn faults(app: &AppState) -> Vec<&'static str> {
     if let Some(reason) = not_live(app) {
         return vec![reason];
     }
-    let failing = app.service.failing_dependencies().await;
+    let failing = app.service.audit.failing_dependencies().await;
     match not_live(app) {
         Some(reason) => vec![reason],
         // Whatever else is on that disk fails with it.

@@ -71,7 +71,7 @@ fn uncounted(parts: &Parts) -> Option<&Place> {
 /// A problem with status 429.
 pub async fn admit_member(app: &AppState, parts: &Parts, key: &KeyRecord) -> Result<(), Problem> {
     let Some(place) = uncounted(parts) else { return Ok(()) };
-    let _counted = place.0.set(app.service.admit_member(key, is_read(parts)).await?);
+    let _counted = place.0.set(app.service.identity.admit_member(key, is_read(parts)).await?);
     Ok(())
 }
 
@@ -81,6 +81,6 @@ pub(crate) async fn admit_account(
     account: &AccountRecord,
 ) -> Result<(), Problem> {
     let Some(place) = uncounted(parts) else { return Ok(()) };
-    let _counted = place.0.set(app.service.admit_account(account, is_read(parts)).await?);
+    let _counted = place.0.set(app.service.identity.admit_account(account, is_read(parts)).await?);
     Ok(())
 }

@@ -161,7 +161,7 @@ async fn opened(app: &AppState, headers: &HeaderMap) -> Result<Option<Opened>, P
         reason: "the session cookie was not issued by this service; sign in again".into(),
     })?;
     require_own_page(headers)?;
-    let (session, key) = app.service.session(&secret).await?;
+    let (session, key) = app.service.identity.session(&secret).await?;
     Ok(Some((secret, session, key)))
 }
 

@@ -5,9 +5,7 @@
 
 #![forbid(unsafe_code)]
 
-/// Forwards asynchronous methods of [`Service`] to a domain.
-///
-/// The futures are boxed, so each use case is compiled once, in this crate, and not again in every crate that awaits it.
+/// Forwards released methods of [`Service`] to a domain. A new operation needs no entry.
 macro_rules! delegate {
     (
         to $domain:ident;
@@ -18,7 +16,7 @@ macro_rules! delegate {
                 #[doc = concat!("See `", stringify!($name), "` in the ", stringify!($domain), " domain.")]
                 $(#[$attribute])*
                 pub fn $name<$life>(&$life self $(, $argument: $type)*) -> futures_util::future::BoxFuture<$life, $output> {
-                    Box::pin(self.$domain.$name($($argument),*))
+                    self.$domain.$name($($argument),*)
                 }
             )+
         }
@@ -35,7 +33,7 @@ macro_rules! delegate_detailed {
             #[doc = concat!("See `", stringify!($name), "` in the ", stringify!($domain), " domain.")]
             $(#[$attribute])*
             pub fn $name(self $(, $argument: $type)*) -> futures_util::future::BoxFuture<$life, Result<$output, crate::Rejection>> {
-                Box::pin(self.0.$domain.$name($($argument),*))
+                self.0.$domain.$name($($argument),*)
             }
         }
 
@@ -85,6 +83,8 @@ use std::sync::{
     atomic::{AtomicBool, Ordering},
 };
 
+/// Boxes the future of a domain's public method, so that it is compiled once, and not again in each crate that awaits it.
+use async_recursion::async_recursion as boxed;
 use attestry_connectors::raster::{OfficeProgram, PageDrawer};
 use attestry_log::Log;
 use attestry_platform::{clock::Clock, disk::Disk, entropy::Entropy, opaque::Opaque};
@@ -110,19 +110,30 @@ use self::{
 };
 pub use self::{error::ServiceError, rejection::Rejection};
 
-/// The facade over all domains. Each domain's `facade.rs` lists what it forwards.
+/// The service. Its methods are the released interface; pages and routes call the domains through its fields.
 pub struct Service {
-    kernel: Opaque<Arc<Kernel>>,
-    transparency: Opaque<Arc<TransparencyService>>,
-    identity: Opaque<Arc<IdentityService>>,
-    notifications: Opaque<Arc<NotificationsService>>,
-    intake: Opaque<Arc<IntakeService>>,
-    clearance: Opaque<Arc<ClearanceService>>,
-    releases: Opaque<Arc<ReleasesService>>,
-    legal: Opaque<Arc<LegalService>>,
-    audit: Opaque<Arc<AuditService>>,
-    registration: Opaque<Arc<RegistrationService>>,
-    portal: Opaque<Arc<PortalService>>,
+    #[doc(hidden)]
+    pub kernel: Opaque<Arc<Kernel>>,
+    #[doc(hidden)]
+    pub transparency: Opaque<Arc<TransparencyService>>,
+    #[doc(hidden)]
+    pub identity: Opaque<Arc<IdentityService>>,
+    #[doc(hidden)]
+    pub notifications: Opaque<Arc<NotificationsService>>,
+    #[doc(hidden)]
+    pub intake: Opaque<Arc<IntakeService>>,
+    #[doc(hidden)]
+    pub clearance: Opaque<Arc<ClearanceService>>,
+    #[doc(hidden)]
+    pub releases: Opaque<Arc<ReleasesService>>,
+    #[doc(hidden)]
+    pub legal: Opaque<Arc<LegalService>>,
+    #[doc(hidden)]
+    pub audit: Opaque<Arc<AuditService>>,
+    #[doc(hidden)]
+    pub registration: Opaque<Arc<RegistrationService>>,
+    #[doc(hidden)]
+    pub portal: Opaque<Arc<PortalService>>,
     /// Runs the jobs that need no configuration: deleting abandoned drafts, a node's heartbeat, and checking a shared guard.
     sweeper: Runner,
     is_shutting_down: AtomicBool,

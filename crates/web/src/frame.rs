@@ -106,7 +106,9 @@ impl Frame {
         };
         let unhandled_notices = match &member {
             // A page about a failure has a frame too, so this must not fail.
-            Some(member) => app.service.unhandled_notices(&member.caller.key).await.unwrap_or(0),
+            Some(member) => {
+                app.service.legal.unhandled_notices(&member.caller.key).await.unwrap_or(0)
+            }
             None => 0,
         };
         let (language, reader) =

@@ -86,16 +86,16 @@ impl Context {
     ) -> Self {
         let mut context = Self::default();
         if path.starts_with("/notices/") {
-            context.officers = app.service.officer_count(None).await.ok();
+            context.officers = app.service.legal.officer_count(None).await.ok();
         }
         let Some(key) = reader else { return context };
         context.program_title = title_of(app, language, &key.program).await;
-        context.name = app.service.own_profile(key).await.ok().flatten().map(|it| it.name);
+        context.name = app.service.identity.own_profile(key).await.ok().flatten().map(|it| it.name);
         let has_promises = ["/submissions", "/drafts/", "/review/", "/dashboard"]
             .iter()
             .any(|it| path.starts_with(it));
         if has_promises && key.program != OPERATIONS {
-            context.officers = app.service.officer_count(Some(&key.program)).await.ok();
+            context.officers = app.service.legal.officer_count(Some(&key.program)).await.ok();
         }
         if let Some(restriction) = app.service.key_restriction(key) {
             context.reminders.push(Reminder {
@@ -130,7 +130,7 @@ impl Context {
 }
 
 async fn unacknowledged_holds(app: &AppState, key: &KeyRecord) -> Result<usize, ServiceError> {
-    let holds = app.service.holds(key, Holds::NamingCaller, LeafIndex(u64::MAX)).await?;
+    let holds = app.service.legal.holds(key, Holds::NamingCaller, LeafIndex(u64::MAX)).await?;
     let active = holds.iter().filter(|hold| hold.record.released.is_none());
     Ok(active.filter(|hold| hold.custodians.iter().any(|it| it.acknowledged.is_none())).count())
 }
@@ -146,7 +146,13 @@ pub(crate) async fn title_of(app: &AppState, language: Language, program: &str) 
     if program == OPERATIONS {
         return language.say("program-operations");
     }
-    app.service.program_title(program).await.ok().flatten().unwrap_or_else(|| program.to_owned())
+    app.service
+        .identity
+        .program_title(program)
+        .await
+        .ok()
+        .flatten()
+        .unwrap_or_else(|| program.to_owned())
 }
 
 impl Frame {

@@ -24,7 +24,7 @@ impl SubmissionNames {
             return Ok(Self::default());
         };
         let ids = &ids[..ids.len().min(LOOKED_UP_MAX)];
-        let mut names = app.service.submission_titles(&member.caller.key, ids).await?;
+        let mut names = app.service.registration.submission_titles(&member.caller.key, ids).await?;
         let ledger = app.service.ledger();
         let mut untitled =
             ledger.people().submissions_among(ids).await.map_err(ServiceError::from)?;

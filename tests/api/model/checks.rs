@@ -35,7 +35,9 @@ impl World {
         self.facts.follow();
         let (service, mut last) = (&self.server.service, String::new());
         let agrees = async || {
-            while service.follow_log().await.unwrap() || service.read_texts().await.unwrap() {}
+            while service.follow_log().await.unwrap() || service.intake.read_texts().await.unwrap()
+            {
+            }
             service.catch_up().await.unwrap();
             let Err(difference) = self.compare().await else { return Some(()) };
             if difference != last {
@@ -104,7 +106,7 @@ impl World {
         for office in &self.offices {
             let key = service.ledger().key(office.consumer.thumbprint()).await.unwrap();
             let Some(key) = key.filter(|key| key.revoked.is_none()) else { continue };
-            let requests = service.deletion_requests(&key).await.unwrap().into_iter();
+            let requests = service.legal.deletion_requests(&key).await.unwrap().into_iter();
             requested.extend(
                 requests.filter(|it| it.record.confirmed.is_none()).flat_map(|it| it.submissions),
             );
@@ -135,7 +137,7 @@ impl World {
         self.compare_view(it).await?;
         self.compare_notes(it).await?;
         self.compare_end_client(it).await?;
-        let proof = self.server.service.status_proof(id).await.unwrap();
+        let proof = self.server.service.audit.status_proof(id).await.unwrap();
         let proves = |status: &str| {
             String::from_utf8_lossy(&proof).contains(&format!("\"status\":\"{status}\""))
         };
@@ -193,7 +195,7 @@ impl World {
         same("files with notes", &BTreeSet::from_iter(opened), &stored.collect())?;
         let reviewer = self.offices[self.facts.seat_of(it).program].reviewer.thumbprint();
         let reviewer = service.ledger().key(reviewer).await.unwrap().unwrap();
-        let Ok(shown) = service.decisions(&reviewer, id).await else { return Ok(()) };
+        let Ok(shown) = service.intake.decisions(&reviewer, id).await else { return Ok(()) };
         let quoted = shown.files.iter().filter(|file| !file.passages.is_empty()).count();
         let readable = it
             .current()
@@ -222,8 +224,13 @@ impl World {
         }
         for file in it.files() {
             if !it.stored().contains(&file) || self.facts.is_locked(it) {
-                let view =
-                    service.view_file(&reviewer, it.work.id, digest(file), Vec::new(), &stated);
+                let view = service.clearance.view_file(
+                    &reviewer,
+                    it.work.id,
+                    digest(file),
+                    Vec::new(),
+                    &stated,
+                );
                 same(&format!("file {file} can be viewed"), &view.await.is_ok(), &false)?;
             }
         }
@@ -274,7 +281,8 @@ impl World {
             let name = |member: &str| copy.release[member].as_str().unwrap();
             let release = service.ledger().releases().release(name("program"), name("version"));
             let release = release.await.unwrap().unwrap();
-            let exact = service.disposition_now(it.work.id, &release, Disposition::Suspended);
+            let exact =
+                service.clearance.disposition_now(it.work.id, &release, Disposition::Suspended);
             same(&format!("copy {at}, exactly"), &exact.await.unwrap(), &required)?;
         }
         Ok(())
@@ -351,7 +359,7 @@ impl World {
 
         let key = server.service.key(officer.thumbprint()).await.unwrap();
         let (certificate, found) =
-            server.service.checked_certificate_of_case(&key, case.id).await.unwrap();
+            server.service.legal.checked_certificate_of_case(&key, case.id).await.unwrap();
         assert!(found.never_held.is_empty() && found.still_readable.is_empty(), "{found:?}");
         let scope = case.file.map(|file| ErasureScope::Files(vec![Digest(digest(file))]));
         let own =

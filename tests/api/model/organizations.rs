@@ -32,7 +32,7 @@ impl World {
             (&self.server.service, &self.offices[self.facts.seat_of(it).program]);
         let answers = async |member: &Member| {
             let key = service.key(member.thumbprint()).await.unwrap();
-            service.end_clients_for(&key, it.work.id).await.unwrap().len()
+            service.intake.end_clients_for(&key, it.work.id).await.unwrap().len()
         };
         same(
             "end clients for the officer",

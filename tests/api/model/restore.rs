@@ -60,6 +60,7 @@ impl World {
             service.ledger().releases().release(name("program"), name("version")).await.unwrap();
         let release = release.ok_or("the lost release is unknown")?;
         let told = service
+            .releases
             .restriction(it.work.id, &release)
             .await
             .unwrap()

@@ -190,7 +190,7 @@ async fn a_hold_on_a_release_also_suspends_what_was_recalled_before() {
     let text = reported().await;
     assert_eq!(status(&text), withdrawn);
     let key = taken.server().service.key(taken.lab.thumbprint()).await.unwrap();
-    let name = taken.server().service.own_profile(&key).await.unwrap().unwrap().name;
+    let name = taken.server().service.identity.own_profile(&key).await.unwrap().unwrap().name;
     assert!(text.contains(&format!("Custodians {name}")), "{text}");
     assert_eq!(taken.asked_to_remove().await, json!([]));
     taken.release_hold(hold).await;
@@ -354,9 +354,12 @@ async fn work_that_is_cleared_with_other_files_is_superseded() {
     assert!(text.contains("Review Not reviewed since it was amended"), "{text}");
     let hold = taken.hold(hold_on(&[work.id])).await;
     let key = server.service.key(reviewer.thumbprint()).await.unwrap();
-    assert_eq!(server.service.claim_next_review(&key, None).await.unwrap(), None);
+    assert_eq!(server.service.clearance.claim_next_review(&key, None).await.unwrap(), None);
     taken.release_hold(hold).await;
-    assert_eq!(server.service.claim_next_review(&key, None).await.unwrap(), Some(work.id));
+    assert_eq!(
+        server.service.clearance.claim_next_review(&key, None).await.unwrap(),
+        Some(work.id)
+    );
     let leaves = work.leaves(server, owner).await;
     server.send(&review(server, &reviewer, work.id, &leaves, true), &reviewer).await.status(201);
     taken.becomes(&work, None).await;
@@ -376,7 +379,7 @@ async fn work_that_is_cleared_with_other_files_is_superseded() {
     );
     let own = taken.page_for(owner, &format!("/submissions/{}", work.id)).await;
     assert_eq!(own.matches("Earlier version").count(), 2, "{own}");
-    let current = server.service.current_manifests(work.id).await.unwrap();
+    let current = server.service.intake.current_manifests(work.id).await.unwrap();
     assert_eq!(current.iter().map(|it| it.files).sum::<u64>(), 2);
 
     let (officer, id) = (&taken.officers.first, matter_id());
@@ -517,7 +520,7 @@ async fn a_recipient_is_not_late_with_held_work_and_gets_the_full_period_afterwa
     let body = mailed(&mut post, "lab@example.org", "Recalled").await;
     assert!(body.contains(&held.id.to_string()) && !body.contains(&free.id.to_string()), "{body}");
     let key = server.service.key(lab.thumbprint()).await.unwrap();
-    let due = server.service.deletion_requests(&key).await.unwrap()[0].due.unwrap();
+    let due = server.service.legal.deletion_requests(&key).await.unwrap()[0].due.unwrap();
     assert!(due > server.service.now() + 27 * clock::DAY);
     assert_eq!(escalated_after(20).await, [false, true]);
     assert_eq!(escalated_after(20).await, [true, true]);
@@ -587,7 +590,7 @@ async fn each_party_sees_their_part_of_a_hold_on_a_contractor_in_two_programs() 
     let (server, owner, case) = (taken.server(), &officers.owner, officers.objected(gone).await);
     officers.reaches(case, "propagating").await;
     let key = server.service.key(owner.thumbprint()).await.unwrap();
-    let profile = server.service.own_profile(&key).await.unwrap().unwrap();
+    let profile = server.service.identity.own_profile(&key).await.unwrap().unwrap();
     server.open_program("second").await;
     let elsewhere = server.person_in("second", &["contractor"], &profile.email).await;
     let other = Work::attested(server, &elsewhere).await;

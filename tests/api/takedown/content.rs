@@ -29,7 +29,7 @@ async fn work(scene: &Scene, owner: &Member, files: &[(&str, &[u8])]) -> Work {
 /// Searches once everything is indexed, however long that takes.
 async fn search(scene: &Scene, by: &Member, request: Value) -> Value {
     let service = &scene.server.service;
-    while service.follow_log().await.unwrap() || service.read_texts().await.unwrap() {}
+    while service.follow_log().await.unwrap() || service.intake.read_texts().await.unwrap() {}
     let call = scene.server.post("/api/v1/searches/content?purpose=legal").json(&request).by(by);
     call.send().await.status(200).json()
 }
@@ -80,7 +80,7 @@ async fn words_in_files_are_found_with_a_snippet_and_what_is_unreadable_is_named
 }
 
 async fn like(scene: &Scene, name: &str, file: &[u8]) -> Vec<Uuid> {
-    let sketch = scene.server.service.sketch_of(name.into(), file.to_vec()).await.unwrap();
+    let sketch = scene.server.service.intake.sketch_of(name.into(), file.to_vec()).await.unwrap();
     let file = Hash::of(file).to_hex();
     let request = json!({ "search": { "file": file }, "example": sketch.marks() });
     ids(&search(scene, &scene.first, request).await)
@@ -135,6 +135,7 @@ async fn a_small_original_finds_its_anonymized_copy_and_no_other_small_file() {
     let too_short = scene
         .server
         .service
+        .intake
         .sketch_of("a.txt".into(), b"Move the cold store.".to_vec())
         .await
         .unwrap();

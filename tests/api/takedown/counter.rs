@@ -157,7 +157,7 @@ async fn a_counter_notice_counts_from_the_quarantine_on_and_each_has_its_own_clo
     let restore: Vec<_> = clocks.iter().filter(|clock| clock.name == "restore").collect();
     assert_eq!(restore.iter().map(|clock| clock.overdue).collect::<Vec<_>>(), [true, false]);
 
-    let actions = server.service.case_actions(&key, case).await.unwrap();
+    let actions = server.service.legal.case_actions(&key, case).await.unwrap();
     let blocked = actions.iter().find(|it| it.step.to.as_str() == "restored").unwrap();
     assert_eq!((blocked.unmet.len(), blocked.earliest), (1, restore[1].due_earliest));
     wait(server, 25 * DAY);

@@ -71,9 +71,9 @@ async fn time_that_is_over_is_not_made_longer() {
     let Desk { server, officer, .. } = &desk;
     let (case, _) = desk.noticed_on("gdpr-erasure", &[]).await;
     let seen = server.case(officer, case).await;
-    assert_eq!(server.service.overdue_cases().await.unwrap(), 0);
+    assert_eq!(server.service.legal.overdue_cases().await.unwrap(), 0);
     wait(server, 40 * DAY);
-    assert_eq!(server.service.overdue_cases().await.unwrap(), 1);
+    assert_eq!(server.service.legal.overdue_cases().await.unwrap(), 1);
     let shown = server.case(officer, case).await;
     let over = clock(&shown, "answer");
     assert_eq!((&over["overdue"], &over["due_if_extended"]), (&json!(true), &Value::Null));

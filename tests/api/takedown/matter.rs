@@ -33,7 +33,7 @@ async fn work(server: &Server, owner: &Member, name: &str, content: &[u8]) -> Wo
 
 async fn index(server: &Server) {
     let service = &server.service;
-    while service.follow_log().await.unwrap() || service.read_texts().await.unwrap() {}
+    while service.follow_log().await.unwrap() || service.intake.read_texts().await.unwrap() {}
 }
 
 async fn post(server: &Server, by: &Member, path: &str, fields: &str) -> Answer {

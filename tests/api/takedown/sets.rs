@@ -227,6 +227,7 @@ async fn an_unreadable_submission_is_named_and_the_others_are_done() {
     assert!(
         server
             .service
+            .legal
             .checked_certificate_of_case(
                 &server.service.key(first.thumbprint()).await.unwrap(),
                 case
@@ -336,7 +337,7 @@ async fn findings(
     case: Uuid,
 ) -> (attestry_export::erasure::Certificate, attestry_export::erasure::Findings) {
     let officer = scene.server.service.key(scene.first.thumbprint()).await.unwrap();
-    scene.server.service.checked_certificate_of_case(&officer, case).await.unwrap()
+    scene.server.service.legal.checked_certificate_of_case(&officer, case).await.unwrap()
 }
 
 #[tokio::test]

@@ -52,8 +52,9 @@ async fn submissions(server: &Server) -> BTreeSet<Uuid> {
         [7, 90, 161].contains(&number).then_some(work.id)
     });
     let theirs = made.buffered(8).collect::<Vec<_>>().await.into_iter().flatten().collect();
-    while server.service.follow_log().await.unwrap() || server.service.read_texts().await.unwrap() {
-    }
+    while server.service.follow_log().await.unwrap()
+        || server.service.intake.read_texts().await.unwrap()
+    {}
     theirs
 }
 

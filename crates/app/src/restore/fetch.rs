@@ -1,13 +1,13 @@
 //! Verifies a backup and copies it into an empty installation. Only the data directory is written until all of it is
 //! verified, so a refusal leaves nothing behind.
 
-use std::{fs, io, path::PathBuf};
+use std::{fs, io, path::PathBuf, sync::Arc};
 
 use attestry_client::failure::Failure;
 use attestry_log::guard::DirectoryLock;
 use attestry_platform::keys::LogSigners;
-use attestry_store::full::FullLedger;
 use attestry_store::{
+    full::FullLedger,
     postgres::{Contents, Database},
     sqlite::ledger::SqliteLedger,
 };

@@ -70,7 +70,7 @@ async fn versions(
     Query(page): Query<Before>,
 ) -> Result<Json<Vec<PolicyVersionInfo>>, Problem> {
     let before = page.before.unwrap_or(u64::MAX);
-    let versions = app.service.policy_versions(before, VERSIONS_MAX).await?;
+    let versions = app.service.kernel.policy_versions(before, VERSIONS_MAX).await?;
     Ok(Json(versions.iter().map(PolicyVersionInfo::from).collect()))
 }
 
@@ -88,7 +88,7 @@ async fn file(
     _: ReadsLog,
     Path(sha256): Path<String>,
 ) -> Result<Response, Problem> {
-    let bytes = app.service.policy_file(digest(&sha256)?).await?;
+    let bytes = app.service.kernel.policy_file(digest(&sha256)?).await?;
     let kind = HeaderValue::from_static("text/plain; charset=utf-8");
     let forever = HeaderValue::from_static("public, max-age=31536000, immutable");
     Ok(([(header::CONTENT_TYPE, kind), (header::CACHE_CONTROL, forever)], bytes).into_response())
@@ -123,6 +123,6 @@ async fn explain(State(app): App, body: SignedBody) -> Result<Json<ExplainAnswer
     let request: ExplainRequest = json_body(&body.bytes)?;
     let question = request.question()?;
     let Explained { policy, explanation, situation } =
-        app.service.explain_decision(&body.key, &question).await?;
+        app.service.kernel.explain_decision(&body.key, &question).await?;
     Ok(Json(ExplainAnswer::new(policy, &explanation, situation)))
 }

@@ -20,7 +20,7 @@ use uuid::Uuid;
 
 use super::AuditService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         access::Stated, authorize::Action, own_ids::is_own_id, records::OpenRecord,
         statements::EVENTS_PER_QUESTION,
@@ -72,7 +72,8 @@ impl AuditService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`], [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn custody(
+    #[boxed]
+    pub async fn custody(
         &self,
         caller: &KeyRecord,
         subject: Uuid,
@@ -97,7 +98,8 @@ impl AuditService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`] unless the caller handles the cases of the draft's program, or a failing store.
-    pub(super) async fn originals_custody(
+    #[boxed]
+    pub async fn originals_custody(
         &self,
         caller: &KeyRecord,
         draft: Uuid,
@@ -114,7 +116,8 @@ impl AuditService {
     ///
     /// # Errors
     /// Those of [`Self::custody`].
-    pub(super) async fn typed_records(
+    #[boxed]
+    pub async fn typed_records(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -165,7 +168,8 @@ impl AuditService {
     ///
     /// # Errors
     /// Those of [`Self::custody`].
-    pub(super) async fn last_custody(
+    #[boxed]
+    pub async fn last_custody(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

@@ -18,18 +18,6 @@ use crate::{Service, ServiceError, kernel::access::Stated};
 
 delegate! {
     to audit;
-    #[doc(hidden)]
-    async fn status_proof(&'a self, submission: Uuid) -> Result<Vec<u8>, ServiceError>;
-    #[doc(hidden)]
-    async fn status_proof_by_link(&'a self, secret: &'a str, submission: Uuid) -> Result<Vec<u8>, ServiceError>;
-    #[doc(hidden)]
-    async fn response_package(
-        &'a self,
-        caller: &'a KeyRecord,
-        case: Uuid,
-        request: super::export::PackageRequest,
-        stated: &'a Stated,
-    ) -> Result<super::export::CombinedPack, ServiceError>;
 
     async fn custody(
         &'a self,
@@ -38,20 +26,6 @@ delegate! {
         from: LeafIndex,
         stated: &'a Stated,
     ) -> Result<Vec<CustodyEvent>, ServiceError>;
-    #[doc(hidden)]
-    async fn originals_custody(
-        &'a self,
-        caller: &'a KeyRecord,
-        draft: Uuid,
-        from: LeafIndex,
-    ) -> Result<Vec<CustodyEvent>, ServiceError>;
-    #[doc(hidden)]
-    async fn typed_records(
-        &'a self,
-        caller: &'a KeyRecord,
-        submission: Uuid,
-        stated: &'a Stated,
-    ) -> Result<Vec<super::custody::RecordEvent>, ServiceError>;
     async fn last_custody(
         &'a self,
         caller: &'a KeyRecord,
@@ -73,40 +47,12 @@ delegate! {
         request: PackRequest,
         stated: &'a Stated,
     ) -> Result<CombinedPack, ServiceError>;
-    #[doc(hidden)]
-    async fn audit_pack_in(
-        &'a self,
-        format: Option<attestry_proof::format::FormatVersion>,
-        caller: &'a KeyRecord,
-        submission: Uuid,
-        request: PackRequest,
-        stated: &'a Stated,
-    ) -> Result<PackContent, ServiceError>;
-    #[doc(hidden)]
-    async fn combined_pack_in(
-        &'a self,
-        format: Option<attestry_proof::format::FormatVersion>,
-        caller: &'a KeyRecord,
-        scope: PackScope,
-        request: PackRequest,
-        stated: &'a Stated,
-    ) -> Result<CombinedPack, ServiceError>;
     async fn own_statements(
         &'a self,
         caller: &'a KeyRecord,
         submission: Uuid,
     ) -> Result<Vec<u8>, ServiceError>;
     async fn growth(&'a self, days: u32) -> Result<Vec<Growth>, ServiceError>;
-    #[doc(hidden)]
-    async fn is_disk_full(&'a self, wanted: u64) -> bool;
-    #[doc(hidden)]
-    async fn last_backup(&'a self, caller: &'a KeyRecord) -> Result<Option<i64>, ServiceError>;
-    #[doc(hidden)]
-    async fn failing_dependencies(&'a self) -> Vec<crate::kernel::health::Dependency>;
-    #[doc(hidden)]
-    async fn backed_up_at(&'a self) -> Result<Option<i64>, ServiceError>;
-    #[doc(hidden)]
-    async fn erasure_backlog(&'a self) -> Result<(u64, i64), ServiceError>;
     async fn storage(&'a self, caller: &'a KeyRecord) -> Result<Option<StorageTold>, ServiceError>;
 }
 

@@ -1,7 +1,7 @@
 //! How fast the log grows, for whoever looks after it.
 
 use super::AuditService;
-use crate::{ServiceError, kernel::arrivals::Search};
+use crate::{ServiceError, boxed, kernel::arrivals::Search};
 
 const DAY_S: i64 = 24 * 3_600;
 
@@ -19,7 +19,8 @@ impl AuditService {
     ///
     /// # Errors
     /// A failing store.
-    pub(super) async fn growth(&self, days: u32) -> Result<Vec<Growth>, ServiceError> {
+    #[boxed]
+    pub async fn growth(&self, days: u32) -> Result<Vec<Growth>, ServiceError> {
         let (size, today) =
             (self.kernel.log.head().size.0, self.kernel.now().div_euclid(DAY_S) * DAY_S);
         let begins = (0..i64::from(days)).map(|ago| today - ago * DAY_S);

@@ -3,14 +3,15 @@
 use futures_util::future::join_all;
 
 use super::AuditService;
-use crate::{ServiceError, kernel::health::Dependency};
+use crate::{ServiceError, boxed, kernel::health::Dependency};
 
 /// What a probe writes: more than fits into the free space of a database page.
 const FILLER_BYTES: usize = 64 << 10;
 
 impl AuditService {
     /// The dependencies that fail now. It takes a few seconds at most.
-    pub(super) async fn failing_dependencies(&self) -> Vec<Dependency> {
+    #[boxed]
+    pub async fn failing_dependencies(&self) -> Vec<Dependency> {
         let checks = Dependency::ALL.map(|dependency| async move {
             let probe = |with_write| self.probe(dependency, with_write);
             (!self.kernel.health.check(dependency, probe).await).then_some(dependency)
@@ -54,7 +55,8 @@ impl AuditService {
     }
 
     /// When the last undamaged backup was taken, Unix seconds.
-    pub(super) async fn backed_up_at(&self) -> Result<Option<i64>, ServiceError> {
+    #[boxed]
+    pub async fn backed_up_at(&self) -> Result<Option<i64>, ServiceError> {
         if let Some(nodes) = self.kernel.ledger.nodes() {
             return Ok(nodes.last_backup().await?);
         }
@@ -63,7 +65,8 @@ impl AuditService {
     }
 
     /// How many erasure orders wait to be carried out, and the age of the oldest in seconds.
-    pub(super) async fn erasure_backlog(&self) -> Result<(u64, i64), ServiceError> {
+    #[boxed]
+    pub async fn erasure_backlog(&self) -> Result<(u64, i64), ServiceError> {
         let (count, oldest) = self.kernel.ledger.legal().erasure_backlog().await?;
         let Some(oldest) = oldest else { return Ok((count, 0)) };
         let at_ms = self.kernel.ledger.committed_at(&[oldest]).await?.pop().flatten();

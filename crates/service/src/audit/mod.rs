@@ -23,7 +23,8 @@ use crate::{
 };
 
 /// The audit domain: the domains that it depends on, then its own state.
-pub(crate) struct AuditService {
+#[doc(hidden)]
+pub struct AuditService {
     kernel: Opaque<Arc<Kernel>>,
     transparency: Opaque<Arc<TransparencyService>>,
     identity: Opaque<Arc<IdentityService>>,

@@ -12,13 +12,14 @@ use uuid::Uuid;
 
 use super::AuditService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{genesis::timestamp, read::no_submission},
 };
 
 impl AuditService {
     /// The proof, as a CBOR sequence. The caller has checked that its reader may read the log's entries.
-    pub(super) async fn status_proof(&self, submission: Uuid) -> Result<Vec<u8>, ServiceError> {
+    #[boxed]
+    pub async fn status_proof(&self, submission: Uuid) -> Result<Vec<u8>, ServiceError> {
         let as_of = timestamp(self.kernel.clock.now())?;
         self.kernel
             .ledger
@@ -69,7 +70,8 @@ impl AuditService {
     }
 
     /// The same for a claimant, about a submission that the certificate of their case names.
-    pub(super) async fn status_proof_by_link(
+    #[boxed]
+    pub async fn status_proof_by_link(
         &self,
         secret: &str,
         submission: Uuid,

@@ -7,7 +7,7 @@ use attestry_store::ledger::KeyRecord;
 
 use super::AuditService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 
@@ -35,7 +35,8 @@ impl StorageTold {
 
 impl AuditService {
     /// Whether the data directory's disk is full, or lacks room for `wanted` bytes.
-    pub(super) async fn is_disk_full(&self, wanted: u64) -> bool {
+    #[boxed]
+    pub async fn is_disk_full(&self, wanted: u64) -> bool {
         match self.disk.get() {
             Some(disk) => disk.is_full(wanted).await,
             None => false,
@@ -46,10 +47,8 @@ impl AuditService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn last_backup(
-        &self,
-        caller: &KeyRecord,
-    ) -> Result<Option<i64>, ServiceError> {
+    #[boxed]
+    pub async fn last_backup(&self, caller: &KeyRecord) -> Result<Option<i64>, ServiceError> {
         self.kernel.authorize(Some(caller), Action::Invite, Thing::Program(&caller.program))?;
         self.backed_up_at().await
     }
@@ -59,10 +58,8 @@ impl AuditService {
     /// # Errors
     /// [`ServiceError::Forbidden`] for those who neither run the service nor oversee a program, or a failing
     /// store.
-    pub(super) async fn storage(
-        &self,
-        caller: &KeyRecord,
-    ) -> Result<Option<StorageTold>, ServiceError> {
+    #[boxed]
+    pub async fn storage(&self, caller: &KeyRecord) -> Result<Option<StorageTold>, ServiceError> {
         // Whoever runs it may open programs; whoever oversees one may ask why something is allowed.
         if self.kernel.authorize(Some(caller), Action::CreateProgram, Thing::Log).is_err() {
             let own = Thing::Program(&caller.program);

@@ -28,7 +28,7 @@ use uuid::Uuid;
 
 use super::{ClearanceService, flags, status::left_for_later};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Refusal},
         genesis::{engine, timestamp},
@@ -77,7 +77,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// Those of [`crate::Service::submission_for`], or a failing store, vault or log.
-    pub(super) async fn clear(
+    #[boxed]
+    pub async fn clear(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 use super::{ClearanceService, review::Sides, show::failed};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{access::Stated, authorize::Action},
 };
 
@@ -111,7 +111,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// Those of [`crate::Service::open_sealed`], or a failing store or vault.
-    pub(super) async fn compare_files(
+    #[boxed]
+    pub async fn compare_files(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

@@ -17,7 +17,7 @@ use uuid::Uuid;
 
 use super::{ClearanceService, duplicates::Compared};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         access::Stated,
         authorize::{Action, Thing},
@@ -148,7 +148,8 @@ impl ClearanceService {
     }
 
     /// What blocks a submission, for a caller whose access to its content is logged or needs no logging.
-    pub(super) async fn obstacles(
+    #[boxed]
+    pub async fn obstacles(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -205,7 +206,8 @@ impl ClearanceService {
     }
 
     /// As [`Self::obstacles`]; the access is logged if there is a flag to show.
-    pub(super) async fn open_obstacles(
+    #[boxed]
+    pub async fn open_obstacles(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -223,7 +225,8 @@ impl ClearanceService {
 
     /// Whether the flags that are known of a submission block its clearance; `None` if it has none, or the caller may not
     /// read it. Unlike [`Self::obstacles`], this compares no files, and tells nothing of the content.
-    pub(super) async fn flags_in_queue(
+    #[boxed]
+    pub async fn flags_in_queue(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -251,7 +254,8 @@ impl ClearanceService {
 
     /// The submission, if the caller may waive its flags: a legal officer of its program, known to be another person
     /// than its contractor.
-    pub(super) async fn waivable(
+    #[boxed]
+    pub async fn waivable(
         &self,
         officer: &KeyRecord,
         submission: Uuid,

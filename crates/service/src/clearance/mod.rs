@@ -33,7 +33,8 @@ use crate::{
 };
 
 /// The clearance domain: the domains that it depends on, then its own state.
-pub(crate) struct ClearanceService {
+#[doc(hidden)]
+pub struct ClearanceService {
     kernel: Opaque<Arc<Kernel>>,
     pub(crate) identity: Opaque<Arc<IdentityService>>,
     pub(crate) notifications: Opaque<Arc<NotificationsService>>,

@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 use super::ClearanceService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 
@@ -28,7 +28,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn due_second_review(
+    #[boxed]
+    pub async fn due_second_review(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -55,7 +56,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or [`ServiceError::NotFound`] if the caller cannot review it, or a failing store.
-    pub(super) async fn claim_review(
+    #[boxed]
+    pub async fn claim_review(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -78,7 +80,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn claim_next_review(
+    #[boxed]
+    pub async fn claim_next_review(
         &self,
         caller: &KeyRecord,
         after: Option<Uuid>,
@@ -118,7 +121,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn claimed_by_others(
+    #[boxed]
+    pub async fn claimed_by_others(
         &self,
         caller: &KeyRecord,
     ) -> Result<BTreeSet<Uuid>, ServiceError> {

@@ -25,7 +25,7 @@ use attestry_store::{
 use uuid::Uuid;
 
 use super::ClearanceService;
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// The `recall` member that the status of a submission has to have.
 #[derive(Default)]
@@ -166,7 +166,8 @@ impl ClearanceService {
     }
 
     /// What the newest status of a member, which was `earlier` suspended or recalled, means for a release.
-    pub(crate) async fn disposition_now(
+    #[boxed]
+    pub async fn disposition_now(
         &self,
         submission: Uuid,
         release: &ReleaseRecord,

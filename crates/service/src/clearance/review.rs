@@ -21,7 +21,7 @@ use uuid::Uuid;
 
 use super::ClearanceService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     intake::{manifests::ListsTurn, names::Names},
     kernel::{access::Stated, authorize::Action, statements::StatementsAbout},
 };
@@ -125,7 +125,8 @@ struct NotRead {
 
 impl ClearanceService {
     /// The file lists that the caller signed, also while the files are quarantined.
-    pub(super) async fn signed_file_lists(
+    #[boxed]
+    pub async fn signed_file_lists(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -141,7 +142,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// Those of [`crate::Service::open_sealed`], [`ServiceError::Busy`], or a failing store or vault.
-    pub(super) async fn for_review(
+    #[boxed]
+    pub async fn for_review(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -151,7 +153,8 @@ impl ClearanceService {
     }
 
     /// As [`Self::for_review`], with what is needed to group the findings.
-    pub(super) async fn open_review(
+    #[boxed]
+    pub async fn open_review(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -181,7 +184,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// Those of [`crate::Service::open_sealed`], [`ServiceError::Busy`], or a failing store or vault.
-    pub(super) async fn listed_files(
+    #[boxed]
+    pub async fn listed_files(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -200,7 +204,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// Those of [`Self::listed_files`].
-    pub(super) async fn names_for_review(
+    #[boxed]
+    pub async fn names_for_review(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

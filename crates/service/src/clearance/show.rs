@@ -24,7 +24,7 @@ use uuid::Uuid;
 
 use super::{ClearanceService, documents::ending};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     intake::reader::attempted,
     kernel::{access::Stated, authorize::Action, limiter::WAIT_MAX},
 };
@@ -90,7 +90,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// Those of [`crate::Service::open_sealed`]; [`ServiceError::Vault`] if there is no such file.
-    pub(super) async fn show_file(
+    #[boxed]
+    pub async fn show_file(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -171,7 +172,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// As [`Self::show_file`].
-    pub(super) async fn picture(
+    #[boxed]
+    pub async fn picture(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -197,7 +199,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// As [`Self::show_file`].
-    pub(super) async fn page(
+    #[boxed]
+    pub async fn page(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

@@ -11,7 +11,7 @@ use uuid::Uuid;
 
 use super::{ClearanceService, show::drawn};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     intake::{
         anonymize::view_limits,
         reader::{attempted, required},
@@ -28,7 +28,8 @@ impl ClearanceService {
     ///
     /// # Errors
     /// As [`Self::show_file`]; [`ServiceError::Busy`].
-    pub(super) async fn view_file(
+    #[boxed]
+    pub async fn view_file(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

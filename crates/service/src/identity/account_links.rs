@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 use super::{IdentityService, enroll::INVITATION_SECONDS, placeholder::is_placeholder};
 use crate::{
-    Service, ServiceError,
+    Service, ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 
@@ -23,18 +23,6 @@ use crate::{
 pub(crate) const EMAIL_LINK_MINUTES: i64 = 30;
 /// Most links of one kind for one key in an hour.
 const LINKS_PER_HOUR_MAX: u32 = 5;
-
-delegate! {
-    to identity;
-    #[doc(hidden)]
-    async fn account_link(&'a self, code: &'a str) -> Result<LinkRecord, ServiceError>;
-    #[doc(hidden)]
-    async fn create_recovery_link(
-        &'a self,
-        caller: &'a KeyRecord,
-        lost: Thumbprint,
-    ) -> Result<String, ServiceError>;
-}
 
 impl IdentityService {
     /// The newest key in each program of the person with this address, unless it was revoked for another reason than
@@ -105,7 +93,8 @@ impl IdentityService {
     }
 
     /// The code of a link that an officer passes to a member who cannot use e-mail to recover.
-    async fn create_recovery_link(
+    #[boxed]
+    pub async fn create_recovery_link(
         &self,
         caller: &KeyRecord,
         lost: Thumbprint,
@@ -131,7 +120,8 @@ impl IdentityService {
     }
 
     /// The link with this code, if it is unused and has not expired. Reading it does not spend it.
-    pub(super) async fn account_link(&self, code: &str) -> Result<LinkRecord, ServiceError> {
+    #[boxed]
+    pub async fn account_link(&self, code: &str) -> Result<LinkRecord, ServiceError> {
         self.kernel
             .ledger
             .accounts()

@@ -16,7 +16,7 @@ use uuid::Uuid;
 
 use super::{IdentityService, invitee::Invitee, members::PersonProfile};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 
@@ -181,10 +181,11 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], or a failing store or vault.
-    pub(super) async fn find_people(
-        &self,
+    #[boxed]
+    pub async fn find_people<'a>(
+        &'a self,
         caller: &KeyRecord,
-        filter: Filter<'_>,
+        filter: Filter<'a>,
     ) -> Result<Vec<Person>, ServiceError> {
         let program = Thing::Program(&caller.program);
         self.kernel.authorize(Some(caller), Action::ReadMembers, program)?;

@@ -24,7 +24,7 @@ use super::{
     members::PersonProfile,
 };
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         Kernel,
         authorize::{Action, Thing},
@@ -54,7 +54,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::Malformed`] or a failing store.
-    pub(super) async fn invite(
+    #[boxed]
+    pub async fn invite(
         &self,
         caller: &KeyRecord,
         roles: Roles,
@@ -76,7 +77,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// Those, and those of [`crate::Service::known_person`].
-    pub(super) async fn invite_person(
+    #[boxed]
+    pub async fn invite_person(
         &self,
         caller: &KeyRecord,
         roles: Roles,
@@ -94,7 +96,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// A failing store.
-    pub(super) async fn invite_first_admin(&self) -> Result<Option<Invited>, ServiceError> {
+    #[boxed]
+    pub async fn invite_first_admin(&self) -> Result<Option<Invited>, ServiceError> {
         if !self.kernel.ledger.keys(LeafIndex(0), 1).await?.is_empty() {
             return Ok(None);
         }
@@ -139,7 +142,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn invitations(
+    #[boxed]
+    pub async fn invitations(
         &self,
         caller: &KeyRecord,
         mut after: Option<Hash>,
@@ -167,7 +171,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] or a failing store.
-    pub(super) async fn cancel_invitation(
+    #[boxed]
+    pub async fn cancel_invitation(
         &self,
         caller: &KeyRecord,
         code_digest: Hash,
@@ -280,7 +285,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::InvitationInvalid`] or a failing store.
-    pub(super) async fn require_invitation(&self, code: &str) -> Result<Invitation, ServiceError> {
+    #[boxed]
+    pub async fn require_invitation(&self, code: &str) -> Result<Invitation, ServiceError> {
         let (invitation, _) = self.invitation(code).await?;
         self.provenance(&invitation).await?;
         Ok(invitation)
@@ -290,7 +296,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::InvitationInvalid`], [`ServiceError::KeyEnrolled`] or a failing log.
-    pub(super) async fn enroll(
+    #[boxed]
+    pub async fn enroll(
         &self,
         code: &str,
         key: PublicKey,

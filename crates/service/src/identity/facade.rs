@@ -80,14 +80,6 @@ delegate! {
         from: LeafIndex,
         limit: u32,
     ) -> Result<Vec<(KeyRecord, Option<PersonProfile>)>, ServiceError>;
-    #[doc(hidden)]
-    async fn find_people(
-        &'a self,
-        caller: &'a KeyRecord,
-        filter: Filter<'a>,
-    ) -> Result<Vec<Person>, ServiceError>;
-    #[doc(hidden)]
-    async fn progress(&'a self, caller: &'a KeyRecord, program: &'a str) -> Result<Progress, ServiceError>;
     async fn names_of(
         &'a self,
         caller: &'a KeyRecord,
@@ -111,16 +103,6 @@ delegate! {
     ) -> Result<Vec<(Invitation, Option<PersonProfile>)>, ServiceError>;
     async fn allows_originals(&'a self, program: &'a str) -> Result<bool, ServiceError>;
     async fn require_originals_allowed(&'a self, program: &'a str) -> Result<(), ServiceError>;
-    #[doc(hidden)]
-    async fn originals_setting(
-        &'a self,
-        caller: &'a KeyRecord,
-        program: &'a str,
-    ) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn decisions_setting(&'a self, caller: &'a KeyRecord, program: &'a str) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn set_requires_decisions(&'a self, caller: &'a KeyRecord, program: &'a str, required: bool) -> Result<(), ServiceError>;
     async fn set_allows_originals(
         &'a self,
         caller: &'a KeyRecord,
@@ -163,14 +145,6 @@ delegate! {
         key: PublicKey,
         reason: RotationReason,
     ) -> Result<(KeyRecord, Logged), ServiceError>;
-    #[doc(hidden)]
-    async fn rotate_signed(
-        &'a self,
-        caller: &'a KeyRecord,
-        key: PublicKey,
-        reason: RotationReason,
-        signatures: Option<[KeySignature; 2]>,
-    ) -> Result<(KeyRecord, Logged), ServiceError>;
     async fn require_approved(
         &'a self,
         lost: Thumbprint,
@@ -203,22 +177,12 @@ delegate! {
         program: Option<&'a str>,
         known: Option<Uuid>,
     ) -> Result<SignedIn, ServiceError>;
-    #[doc(hidden)]
-    async fn sign_in_claiming(
-        &'a self,
-        identity_and_unverified: (&'a ProviderIdentity, Option<&'a str>),
-        granted: &'a BTreeMap<String, Roles>,
-        program: Option<&'a str>,
-        known: Option<Uuid>,
-    ) -> Result<SignedIn, ServiceError>;
     async fn issue_challenge(&'a self, thumbprint: Thumbprint) -> Result<Challenge, ServiceError>;
     async fn redeem_challenge(
         &'a self,
         nonce: &'a str,
         thumbprint: Thumbprint,
     ) -> Result<(), ServiceError>;
-    #[doc(hidden)]
-    async fn holder_of(&'a self, key: &'a KeyRecord) -> Result<Option<Uuid>, ServiceError>;
 }
 
 impl Service {

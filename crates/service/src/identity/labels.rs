@@ -11,7 +11,7 @@ use super::{
     programs::ProgramProfile,
 };
 use crate::{
-    Service, ServiceError,
+    Service, ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 
@@ -29,18 +29,6 @@ pub struct Sender {
     pub program: String,
 }
 
-delegate! {
-    to identity;
-    #[doc(hidden)]
-    async fn program_title(&'a self, program: &'a str) -> Result<Option<String>, ServiceError>;
-    #[doc(hidden)]
-    async fn rename_program(&'a self, caller: &'a KeyRecord, title: &'a str) -> Result<(), ServiceError>;
-    #[doc(hidden)]
-    async fn own_profile(&'a self, key: &'a KeyRecord) -> Result<Option<PersonProfile>, ServiceError>;
-    #[doc(hidden)]
-    async fn sender(&'a self, program: &'a str, inviter: Option<Thumbprint>) -> Result<Sender, ServiceError>;
-}
-
 /// Whether a text can be the title of a program or the name of the organization.
 pub(crate) fn is_title(text: &str) -> bool {
     let text = text.trim();
@@ -56,16 +44,19 @@ impl IdentityService {
         }
     }
 
-    pub(crate) async fn program_title(
-        &self,
-        program: &str,
-    ) -> Result<Option<String>, ServiceError> {
+    #[boxed]
+    pub async fn program_title(&self, program: &str) -> Result<Option<String>, ServiceError> {
         let title = self.program_profile(program).await?.title.replace(is_unprintable, " ");
         Ok(Some(title.trim().to_owned()).filter(|title| !title.is_empty()))
     }
 
     /// Sets the title of the administrator's own program. Its name in the log stays.
-    async fn rename_program(&self, caller: &KeyRecord, title: &str) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn rename_program(
+        &self,
+        caller: &KeyRecord,
+        title: &str,
+    ) -> Result<(), ServiceError> {
         let program = caller.program.as_str();
         self.kernel.authorize(Some(caller), Action::SetRetention, Thing::Program(program))?;
         self.set_title(program, title).await
@@ -90,12 +81,17 @@ impl IdentityService {
     }
 
     /// The name and address of a key's holder.
-    async fn own_profile(&self, key: &KeyRecord) -> Result<Option<PersonProfile>, ServiceError> {
+    #[boxed]
+    pub async fn own_profile(
+        &self,
+        key: &KeyRecord,
+    ) -> Result<Option<PersonProfile>, ServiceError> {
         let Some(person) = key.person else { return Ok(None) };
         self.profile(person).await
     }
 
-    pub(crate) async fn sender(
+    #[boxed]
+    pub async fn sender(
         &self,
         program: &str,
         inviter: Option<Thumbprint>,

@@ -19,7 +19,7 @@ use super::{
     invitee::{Invitee, address_key, is_unprintable},
 };
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     identity::enroll::OPERATIONS,
     kernel::authorize::{Action, Thing},
 };
@@ -51,7 +51,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Malformed`], or a failing store or vault.
-    pub(crate) async fn known_person(
+    #[boxed]
+    pub async fn known_person(
         &self,
         program: &str,
         profile: &PersonProfile,
@@ -147,7 +148,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], or a failing store or vault.
-    pub(super) async fn members(
+    #[boxed]
+    pub async fn members(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -171,7 +173,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// As for [`Self::members`].
-    pub(super) async fn names_of(
+    #[boxed]
+    pub async fn names_of(
         &self,
         caller: &KeyRecord,
         keys: BTreeSet<Thumbprint>,
@@ -203,7 +206,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// As for [`Self::members`].
-    pub(super) async fn keys_called(
+    #[boxed]
+    pub async fn keys_called(
         &self,
         caller: &KeyRecord,
         who: &str,
@@ -231,7 +235,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::UnknownKey`], or a failing store or vault.
-    pub(super) async fn holders(
+    #[boxed]
+    pub async fn holders(
         &self,
         caller: &KeyRecord,
         keys: BTreeSet<Thumbprint>,
@@ -253,7 +258,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], or a failing store or vault.
-    pub(super) async fn invited(
+    #[boxed]
+    pub async fn invited(
         &self,
         caller: &KeyRecord,
         after: Option<Hash>,

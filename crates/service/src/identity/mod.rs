@@ -50,7 +50,8 @@ use attestry_proof::key::Thumbprint;
 use crate::kernel::Kernel;
 
 /// The identity domain: the domains that it depends on, then its own state.
-pub(crate) struct IdentityService {
+#[doc(hidden)]
+pub struct IdentityService {
     kernel: Opaque<Arc<Kernel>>,
     claims: fingerprint::Claims,
     /// Sign-in challenges that await an answer.

@@ -5,7 +5,7 @@ use attestry_store::ledger::KeyRecord;
 
 use super::IdentityService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::authorize::{Action, Refusal, Thing},
 };
 
@@ -17,7 +17,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// A failing store.
-    pub(super) async fn allows_originals(&self, program: &str) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn allows_originals(&self, program: &str) -> Result<bool, ServiceError> {
         Ok(self.kernel.ledger.people().allows_originals(program).await?)
     }
 
@@ -25,10 +26,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(crate) async fn require_originals_allowed(
-        &self,
-        program: &str,
-    ) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn require_originals_allowed(&self, program: &str) -> Result<(), ServiceError> {
         if self.allows_originals(program).await? {
             return Ok(());
         }
@@ -47,7 +46,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], or a failing store.
-    pub(super) async fn originals_setting(
+    #[boxed]
+    pub async fn originals_setting(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -63,7 +63,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], or a failing store.
-    pub(super) async fn set_allows_originals(
+    #[boxed]
+    pub async fn set_allows_originals(
         &self,
         caller: &KeyRecord,
         program: &str,

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::{IdentityService, tickets::Tickets};
-use crate::{Service, ServiceError};
+use crate::{Service, ServiceError, boxed};
 
 /// As long as a browser waits for the member.
 const CHALLENGE_SECONDS: i64 = 300;
@@ -175,15 +175,10 @@ fn ticket_name(challenge: &str) -> Hash {
     Hash::of_parts(&[b"attestry/passkey-challenge/v1", challenge.as_bytes()])
 }
 
-delegate! {
-    to identity;
-    #[doc(hidden)]
-    async fn passkey_challenge(&'a self, party: &'a RelyingParty) -> Result<String, ServiceError>;
-}
-
 impl IdentityService {
     /// Begins a ceremony, and returns its challenge in base64url. Any node can finish it.
-    async fn passkey_challenge(&self, party: &RelyingParty) -> Result<String, ServiceError> {
+    #[boxed]
+    pub async fn passkey_challenge(&self, party: &RelyingParty) -> Result<String, ServiceError> {
         let mut options = AuthenticationOptions::default();
         options.user_verification = UserVerificationRequirement::Required;
         let (request, state) =

@@ -22,7 +22,7 @@ use super::{
     IdentityService, sessions::OpenedSession, sign_in::without_invitation,
     wrapped_keys::NewWrappedKey,
 };
-use crate::{Service, ServiceError};
+use crate::{Service, ServiceError, boxed};
 
 /// Whether no one can sign with this key.
 #[must_use]
@@ -30,22 +30,10 @@ pub fn is_placeholder(key: &KeyRecord) -> bool {
     key.key.as_bytes().starts_with(PREFIX)
 }
 
-delegate! {
-    to identity;
-    #[doc(hidden)]
-    async fn sign_in_without_key(&'a self, code: &'a str) -> Result<OpenedSession, ServiceError>;
-    #[doc(hidden)]
-    async fn replace_placeholder(
-        &'a self,
-        caller: &'a KeyRecord,
-        key: PublicKey,
-        wrapped: Option<&'a NewWrappedKey>,
-    ) -> Result<(KeyRecord, Logged), ServiceError>;
-}
-
 impl IdentityService {
     /// Enrolls a placeholder with the invitation that a sign-in gave, and opens a read-only session for it.
-    async fn sign_in_without_key(&self, code: &str) -> Result<OpenedSession, ServiceError> {
+    #[boxed]
+    pub async fn sign_in_without_key(&self, code: &str) -> Result<OpenedSession, ServiceError> {
         let (record, _) = self.enroll(code, self.new_placeholder()).await?;
         self.open_session(&record, SessionMethod::Oidc).await
     }
@@ -62,7 +50,8 @@ impl IdentityService {
     }
 
     /// Rotates the caller's placeholder to a key whose possession was proven.
-    async fn replace_placeholder(
+    #[boxed]
+    pub async fn replace_placeholder(
         &self,
         caller: &KeyRecord,
         key: PublicKey,

@@ -21,7 +21,7 @@ use uuid::Uuid;
 
 use super::{IdentityService, enroll::program_name};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,
@@ -73,10 +73,11 @@ impl IdentityService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::Malformed`] also for a name that is taken, or a
     /// failing store or vault.
-    pub(super) async fn open_program(
-        &self,
+    #[boxed]
+    pub async fn open_program<'a>(
+        &'a self,
         caller: &KeyRecord,
-        new: NewProgram<'_>,
+        new: NewProgram<'a>,
     ) -> Result<ProgramRecord, ServiceError> {
         self.kernel.authorize(Some(caller), Action::CreateProgram, Thing::Log)?;
         program_name(new.name)?;
@@ -119,7 +120,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// A failing store or vault.
-    pub(super) async fn programs(
+    #[boxed]
+    pub async fn programs(
         &self,
         caller: &KeyRecord,
         after: &str,
@@ -153,7 +155,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn opened_programs(
+    #[boxed]
+    pub async fn opened_programs(
         &self,
         caller: &KeyRecord,
         after: &str,
@@ -168,7 +171,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn keys_of_program(
+    #[boxed]
+    pub async fn keys_of_program(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -227,7 +231,8 @@ impl IdentityService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::Malformed`] if the days are
     /// none or too many, or a failing store, vault or log.
-    pub(super) async fn set_retention(
+    #[boxed]
+    pub async fn set_retention(
         &self,
         caller: &KeyRecord,
         program: &str,

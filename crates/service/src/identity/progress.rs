@@ -13,7 +13,7 @@ use super::{
     directory::{Person, Standing},
 };
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 
@@ -86,7 +86,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] or a failing store.
-    pub(super) async fn progress(
+    #[boxed]
+    pub async fn progress(
         &self,
         caller: &KeyRecord,
         program: &str,

@@ -7,24 +7,12 @@ use attestry_store::{ledger::KeyRecord, portal::AccountRecord};
 
 use super::IdentityService;
 use crate::{
-    Service, ServiceError,
+    Service, ServiceError, boxed,
     kernel::quotas::{Holder, InFlight, Quotas},
 };
 
 /// Most rotations that are followed back for a key without a named holder.
 const ROTATIONS_MAX: usize = 1_000;
-
-delegate! {
-    to identity;
-    #[doc(hidden)]
-    async fn admit_member(&'a self, key: &'a KeyRecord, is_read: bool) -> Result<Option<InFlight>, ServiceError>;
-    #[doc(hidden)]
-    async fn admit_account(&'a self, account: &'a AccountRecord, is_read: bool) -> Result<Option<InFlight>, ServiceError>;
-    #[doc(hidden)]
-    async fn admit_bytes(&'a self, key: &'a KeyRecord, bytes: u64) -> Result<(), ServiceError>;
-    #[doc(hidden)]
-    async fn quota_holder(&'a self, key: &'a KeyRecord) -> Result<Holder, ServiceError>;
-}
 
 impl Service {
     /// Sets what one person or service account may take.
@@ -45,7 +33,8 @@ pub(crate) fn holder_of_account(account: &AccountRecord) -> Holder {
 }
 
 impl IdentityService {
-    async fn quota_holder(&self, key: &KeyRecord) -> Result<Holder, ServiceError> {
+    #[boxed]
+    pub async fn quota_holder(&self, key: &KeyRecord) -> Result<Holder, ServiceError> {
         let holders = || self.kernel.meters.holders.lock().unwrap_or_else(PoisonError::into_inner);
         let id = key.key.thumbprint();
         if let Some(holder) = holders().get(&id) {
@@ -79,7 +68,8 @@ impl IdentityService {
     }
 
     /// Counts a member's request. Keep the result until it is answered.
-    async fn admit_member(
+    #[boxed]
+    pub async fn admit_member(
         &self,
         key: &KeyRecord,
         is_read: bool,
@@ -91,7 +81,8 @@ impl IdentityService {
     }
 
     /// The same for a service account.
-    async fn admit_account(
+    #[boxed]
+    pub async fn admit_account(
         &self,
         account: &AccountRecord,
         is_read: bool,
@@ -111,7 +102,8 @@ impl IdentityService {
     }
 
     /// Refuses files that would take the key's holder past the limit in its program.
-    async fn admit_bytes(&self, key: &KeyRecord, bytes: u64) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn admit_bytes(&self, key: &KeyRecord, bytes: u64) -> Result<(), ServiceError> {
         if self.kernel.quotas().stored_bytes.is_none() {
             return Ok(());
         }

@@ -22,7 +22,7 @@ use attestry_store::{
 
 use super::{IdentityService, enroll::program_name, wrapped_keys::NewWrappedKey};
 use crate::{
-    Service, ServiceError,
+    Service, ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,
@@ -39,19 +39,6 @@ const HAND_OVER_CLAUSE: &str = "earlier-work";
 
 /// An officer's key, and the position of their newest approval.
 type Approver = (Arc<KeyRecord>, LeafIndex);
-
-delegate! {
-    to identity;
-    #[doc(hidden)]
-    async fn recoveries(&'a self, caller: &'a KeyRecord) -> Result<Vec<RecoveryRecord>, ServiceError>;
-    #[doc(hidden)]
-    async fn decline_recovery(
-        &'a self,
-        caller: &'a KeyRecord,
-        lost: Thumbprint,
-        replacement: Thumbprint,
-    ) -> Result<(), ServiceError>;
-}
 
 impl IdentityService {
     /// Spends a link, and records that a key whose possession was proven is to replace the link's key.
@@ -78,7 +65,11 @@ impl IdentityService {
     }
 
     /// The open requests that the caller may approve, oldest first.
-    async fn recoveries(&self, caller: &KeyRecord) -> Result<Vec<RecoveryRecord>, ServiceError> {
+    #[boxed]
+    pub async fn recoveries(
+        &self,
+        caller: &KeyRecord,
+    ) -> Result<Vec<RecoveryRecord>, ServiceError> {
         let mut theirs = Vec::new();
         for request in self.open_recoveries().await? {
             let lost = self.kernel.key(request.lost).await?;
@@ -94,7 +85,8 @@ impl IdentityService {
     }
 
     /// Deletes a request. Deleting it again is no error.
-    async fn decline_recovery(
+    #[boxed]
+    pub async fn decline_recovery(
         &self,
         caller: &KeyRecord,
         lost: Thumbprint,
@@ -129,7 +121,8 @@ impl IdentityService {
     /// # Errors
     /// [`ServiceError::UnknownKey`], [`ServiceError::NotApproved`], [`ServiceError::Forbidden`] or a
     /// failing store.
-    pub(super) async fn require_approved(
+    #[boxed]
+    pub async fn require_approved(
         &self,
         lost: Thumbprint,
         replacement: Thumbprint,
@@ -143,7 +136,8 @@ impl IdentityService {
     /// # Errors
     /// [`ServiceError::NotApproved`], [`ServiceError::Forbidden`], [`ServiceError::KeyEnrolled`] or a
     /// failing log.
-    pub(super) async fn replace_lost(
+    #[boxed]
+    pub async fn replace_lost(
         &self,
         lost: Thumbprint,
         key: PublicKey,

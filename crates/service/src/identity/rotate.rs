@@ -15,7 +15,7 @@ use attestry_store::ledger::{Effect, KeyRecord, Precondition};
 
 use super::{IdentityService, enroll::program_name, placeholder::is_placeholder};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         genesis::{line, timestamp},
@@ -29,7 +29,8 @@ impl IdentityService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::KeyEnrolled`], [`ServiceError::RevokedKey`] or a
     /// failing log.
-    pub(super) async fn rotate(
+    #[boxed]
+    pub async fn rotate(
         &self,
         caller: &KeyRecord,
         key: PublicKey,
@@ -39,7 +40,8 @@ impl IdentityService {
     }
 
     /// As [`Self::rotate`], with the signatures of the outgoing and the incoming key for the log.
-    pub(super) async fn rotate_signed(
+    #[boxed]
+    pub async fn rotate_signed(
         &self,
         caller: &KeyRecord,
         key: PublicKey,

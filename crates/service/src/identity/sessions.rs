@@ -22,7 +22,7 @@ use zeroize::Zeroizing;
 
 use super::{IdentityService, tickets::Tickets};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 
@@ -128,10 +128,8 @@ impl IdentityService {
     }
 
     /// As [`Self::challenge`], but any node takes the answer.
-    pub(super) async fn issue_challenge(
-        &self,
-        thumbprint: Thumbprint,
-    ) -> Result<Challenge, ServiceError> {
+    #[boxed]
+    pub async fn issue_challenge(&self, thumbprint: Thumbprint) -> Result<Challenge, ServiceError> {
         let Some(nodes) = self.kernel.ledger.nodes() else { return Ok(self.challenge(thumbprint)) };
         let nonce = URL_SAFE_NO_PAD.encode(self.kernel.random::<32>());
         let expires_at = self.kernel.now() + CHALLENGE_SECONDS_MAX;
@@ -146,7 +144,8 @@ impl IdentityService {
     }
 
     /// As [`Self::answer_challenge`], for a challenge from [`Self::issue_challenge`].
-    pub(super) async fn redeem_challenge(
+    #[boxed]
+    pub async fn redeem_challenge(
         &self,
         nonce: &str,
         thumbprint: Thumbprint,
@@ -163,7 +162,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// A failing store.
-    pub(super) async fn open_session(
+    #[boxed]
+    pub async fn open_session(
         &self,
         key: &KeyRecord,
         method: SessionMethod,
@@ -188,7 +188,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Unauthenticated`] if the session is over or its key was revoked.
-    pub(super) async fn session(
+    #[boxed]
+    pub async fn session(
         &self,
         secret: &SessionSecret,
     ) -> Result<(SessionRecord, Arc<KeyRecord>), ServiceError> {
@@ -213,7 +214,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::UnknownKey`] or a failing store.
-    pub(super) async fn sessions_of(
+    #[boxed]
+    pub async fn sessions_of(
         &self,
         caller: &KeyRecord,
         thumbprint: Thumbprint,
@@ -226,11 +228,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`], [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn end_session(
-        &self,
-        caller: &KeyRecord,
-        id: Uuid,
-    ) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn end_session(&self, caller: &KeyRecord, id: Uuid) -> Result<(), ServiceError> {
         let unknown = || ServiceError::NotFound { what: "session", id: id.to_string() };
         let sessions = self.kernel.ledger.sessions();
         let session = sessions.session(id, self.moment()).await?.ok_or_else(unknown)?;

@@ -24,7 +24,7 @@ use super::{
     members::{PROFILE_TEXT_BYTES_MAX, PersonProfile},
     sessions::OpenedSession,
 };
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// Somebody, as a provider knows them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,7 +57,8 @@ impl IdentityService {
     /// [`ServiceError::NothingGranted`], [`ServiceError::RolesNotGranted`], [`ServiceError::InvitedOnly`],
     /// [`ServiceError::ProgramUnclear`], [`ServiceError::IdentityTaken`],
     /// [`ServiceError::AddressKnown`] or a failing store.
-    pub(super) async fn sign_in(
+    #[boxed]
+    pub async fn sign_in(
         &self,
         identity: &ProviderIdentity,
         granted: &BTreeMap<String, Roles>,
@@ -69,7 +70,8 @@ impl IdentityService {
 
     /// As [`Self::sign_in`], with an address that the provider gives but has not verified. It identifies
     /// no one, but a newcomer is refused if it is a member's.
-    pub(super) async fn sign_in_claiming(
+    #[boxed]
+    pub async fn sign_in_claiming(
         &self,
         (identity, unverified): (&ProviderIdentity, Option<&str>),
         granted: &BTreeMap<String, Roles>,
@@ -132,7 +134,8 @@ impl IdentityService {
     }
 
     /// The person that a key was enrolled for, even one without an address. Not for telling people apart.
-    pub(crate) async fn holder_of(&self, key: &KeyRecord) -> Result<Option<Uuid>, ServiceError> {
+    #[boxed]
+    pub async fn holder_of(&self, key: &KeyRecord) -> Result<Option<Uuid>, ServiceError> {
         match key.person {
             Some(person) => Ok(Some(person)),
             None => Ok(self.kernel.ledger.people().holder(key.key.thumbprint()).await?),

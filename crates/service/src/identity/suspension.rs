@@ -14,7 +14,7 @@ use uuid::Uuid;
 
 use super::{IdentityService, sign_in::ProviderIdentity};
 use crate::{
-    Service, ServiceError,
+    Service, ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         restrictions::{Restriction, is_staff_role},
@@ -26,14 +26,6 @@ use crate::{
 /// Ninety days.
 const REQUIRED_HOURS_MAX: u32 = 2_160;
 const KEYS_PER_PAGE: u32 = 1_000;
-
-delegate! {
-    to identity;
-    #[doc(hidden)]
-    async fn sign_in_status(&'a self, caller: &'a KeyRecord, program: &'a str) -> Result<SignInStatus, ServiceError>;
-    #[doc(hidden)]
-    async fn require_sign_in(&'a self, caller: &'a KeyRecord, program: &'a str, within_hours: Option<u32>) -> Result<(), ServiceError>;
-}
 
 #[doc(hidden)]
 impl Service {
@@ -222,7 +214,8 @@ impl IdentityService {
     }
 
     /// A program's requirement, and the keys that cannot use their roles now.
-    async fn sign_in_status(
+    #[boxed]
+    pub async fn sign_in_status(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -263,7 +256,8 @@ impl IdentityService {
     }
 
     /// Requires a program's staff to have signed in through the provider within so many hours, or removes the requirement.
-    async fn require_sign_in(
+    #[boxed]
+    pub async fn require_sign_in(
         &self,
         caller: &KeyRecord,
         program: &str,

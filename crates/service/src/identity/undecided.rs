@@ -4,12 +4,13 @@
 use attestry_store::ledger::KeyRecord;
 
 use super::IdentityService;
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 impl IdentityService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], or a failing store.
-    pub(super) async fn decisions_setting(
+    #[boxed]
+    pub async fn decisions_setting(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -20,7 +21,8 @@ impl IdentityService {
 
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], or a failing store.
-    pub(super) async fn set_requires_decisions(
+    #[boxed]
+    pub async fn set_requires_decisions(
         &self,
         caller: &KeyRecord,
         program: &str,

@@ -13,7 +13,7 @@ use super::{
     passkeys::{Assertion, PasskeyPublicKey, RelyingParty},
     wrapped_keys::{WrappedKey, passkey_id, passphrase_id},
 };
-use crate::{Service, ServiceError};
+use crate::{Service, ServiceError, boxed};
 
 /// Most keys of one passkey, besides the first.
 const SLOTS: u32 = 31;
@@ -38,18 +38,6 @@ pub struct Released {
     pub others: Vec<WrappedKey>,
     /// A passkey's first free slot.
     pub free_slot: Option<Slot>,
-}
-
-delegate! {
-    to identity;
-    #[doc(hidden)]
-    async fn keys_for_passkey(&'a self, secret: Hash, assertion: Option<(&'a RelyingParty, &'a Assertion)>) -> Result<Released, ServiceError>;
-    #[doc(hidden)]
-    async fn keys_for_link(&'a self, code: &'a str) -> Result<Released, ServiceError>;
-    #[doc(hidden)]
-    async fn wrapped_key_for_passkey(&'a self, secret: Hash) -> Result<(WrappedKey, bool), ServiceError>;
-    #[doc(hidden)]
-    async fn wrapped_key_for_link(&'a self, code: &'a str) -> Result<WrappedKey, ServiceError>;
 }
 
 impl IdentityService {
@@ -83,7 +71,8 @@ impl IdentityService {
         Ok(self.slots(secret).await?.0.first().is_some_and(|first| first.id != passkey_id(secret)))
     }
 
-    async fn keys_for_passkey(
+    #[boxed]
+    pub async fn keys_for_passkey(
         &self,
         secret: Hash,
         assertion: Option<(&RelyingParty, &Assertion)>,
@@ -124,7 +113,8 @@ impl IdentityService {
     }
 
     /// The released form of [`Self::keys_for_passkey`], for a passkey that needs no assertion.
-    async fn wrapped_key_for_passkey(
+    #[boxed]
+    pub async fn wrapped_key_for_passkey(
         &self,
         secret: Hash,
     ) -> Result<(WrappedKey, bool), ServiceError> {
@@ -152,7 +142,8 @@ impl IdentityService {
 
     /// Spends a link that was sent by e-mail. It proves the address, so it releases the passphrase-wrapped key of
     /// every program that has exactly this address on record.
-    async fn keys_for_link(&self, code: &str) -> Result<Released, ServiceError> {
+    #[boxed]
+    pub async fn keys_for_link(&self, code: &str) -> Result<Released, ServiceError> {
         let (link, mut others) = (self.account_link(code).await?, Vec::new());
         let address = self.profile(link.person).await?.map(|it| it.email).unwrap_or_default();
         for other in self.keys_of_address(&address).await? {
@@ -175,7 +166,8 @@ impl IdentityService {
     }
 
     /// Spends a link that was sent by e-mail, and returns the key that its holder's passphrase wraps.
-    async fn wrapped_key_for_link(&self, code: &str) -> Result<WrappedKey, ServiceError> {
+    #[boxed]
+    pub async fn wrapped_key_for_link(&self, code: &str) -> Result<WrappedKey, ServiceError> {
         let link = self.account_link(code).await?;
         let record =
             self.kernel.ledger.accounts().wrapped_key(passphrase_id(link.thumbprint)).await?;

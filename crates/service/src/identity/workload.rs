@@ -6,7 +6,7 @@ use attestry_store::ledger::{KeyRecord, SubmissionRecord};
 
 use super::IdentityService;
 use crate::{
-    Service, ServiceError,
+    Service, ServiceError, boxed,
     kernel::{
         arrivals::Search,
         authorize::{Action, Thing},
@@ -33,18 +33,9 @@ pub struct DailyIntake {
     pub count: u32,
 }
 
-delegate! {
-    to identity;
-    #[doc(hidden)]
-    async fn work_count(&'a self, caller: &'a KeyRecord, status: Option<State>) -> Result<WorkCount, ServiceError>;
-    #[doc(hidden)]
-    async fn work_by_status(&'a self, caller: &'a KeyRecord, status: Option<State>, before: LeafIndex, limit: u32) -> Result<Vec<SubmissionRecord>, ServiceError>;
-    #[doc(hidden)]
-    async fn daily_intake(&'a self, caller: &'a KeyRecord, program: &'a str, days: u32) -> Result<Vec<DailyIntake>, ServiceError>;
-}
-
 impl IdentityService {
-    async fn work_count(
+    #[boxed]
+    pub async fn work_count(
         &self,
         caller: &KeyRecord,
         status: Option<State>,
@@ -57,7 +48,8 @@ impl IdentityService {
     }
 
     /// What [`Self::work_count`] counts, newest first.
-    async fn work_by_status(
+    #[boxed]
+    pub async fn work_by_status(
         &self,
         caller: &KeyRecord,
         status: Option<State>,
@@ -70,7 +62,8 @@ impl IdentityService {
     }
 
     /// The last `days` days, ending today, for those who may invite to the program.
-    async fn daily_intake(
+    #[boxed]
+    pub async fn daily_intake(
         &self,
         caller: &KeyRecord,
         program: &str,

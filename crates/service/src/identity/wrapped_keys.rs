@@ -20,7 +20,7 @@ use uuid::Uuid;
 
 use super::{IdentityService, fingerprint::ADDRESS_BOOK, passkeys::PasskeyPublicKey};
 use crate::{
-    Service, ServiceError,
+    Service, ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 
@@ -84,39 +84,18 @@ impl WrappedKey {
     }
 }
 
-delegate! {
-    to identity;
-    #[doc(hidden)]
-    async fn enroll_wrapped(
-        &'a self,
-        code: &'a str,
-        key: PublicKey,
-        wrapped: Option<&'a NewWrappedKey>,
-    ) -> Result<(KeyRecord, Logged), ServiceError>;
-    #[doc(hidden)]
-    async fn add_wrapped_key(
-        &'a self,
-        caller: &'a KeyRecord,
-        wrapped: &'a NewWrappedKey,
-    ) -> Result<WrappedKey, ServiceError>;
-    #[doc(hidden)]
-    async fn wrapped_keys(&'a self, caller: &'a KeyRecord) -> Result<Vec<WrappedKey>, ServiceError>;
-    #[doc(hidden)]
-    async fn remove_wrapped_key(&'a self, caller: &'a KeyRecord, id: Hash) -> Result<(), ServiceError>;
-    #[doc(hidden)]
-    async fn address_of(&'a self, person: Option<Uuid>) -> Result<Option<String>, ServiceError>;
-}
-
 impl IdentityService {
     /// A person's e-mail address. The caller must have checked that it goes to that person.
-    async fn address_of(&self, person: Option<Uuid>) -> Result<Option<String>, ServiceError> {
+    #[boxed]
+    pub async fn address_of(&self, person: Option<Uuid>) -> Result<Option<String>, ServiceError> {
         let Some(person) = person else { return Ok(None) };
         Ok(self.profile(person).await?.map(|profile| profile.email))
     }
 
     /// Enrolls a key whose possession was proven. The wrapped copy is stored first, so a crash cannot leave an
     /// enrolled key that no one can unlock.
-    async fn enroll_wrapped(
+    #[boxed]
+    pub async fn enroll_wrapped(
         &self,
         code: &str,
         key: PublicKey,
@@ -145,7 +124,8 @@ impl IdentityService {
     }
 
     /// Adds a passkey to the caller's key, or sets its one passphrase.
-    async fn add_wrapped_key(
+    #[boxed]
+    pub async fn add_wrapped_key(
         &self,
         caller: &KeyRecord,
         wrapped: &NewWrappedKey,
@@ -197,7 +177,8 @@ impl IdentityService {
     }
 
     /// The wrapped copies of the caller's key, oldest first.
-    async fn wrapped_keys(&self, caller: &KeyRecord) -> Result<Vec<WrappedKey>, ServiceError> {
+    #[boxed]
+    pub async fn wrapped_keys(&self, caller: &KeyRecord) -> Result<Vec<WrappedKey>, ServiceError> {
         self.kernel.authorize(Some(caller), Action::RotateKey, Thing::Key(caller))?;
         let mut opened = Vec::new();
         for record in self.kernel.ledger.accounts().wrapped_keys_of(caller.key.thumbprint()).await?
@@ -207,7 +188,12 @@ impl IdentityService {
         Ok(opened)
     }
 
-    async fn remove_wrapped_key(&self, caller: &KeyRecord, id: Hash) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn remove_wrapped_key(
+        &self,
+        caller: &KeyRecord,
+        id: Hash,
+    ) -> Result<(), ServiceError> {
         self.kernel.authorize(Some(caller), Action::RotateKey, Thing::Key(caller))?;
         match self.kernel.ledger.accounts().remove_wrapped_key(caller.key.thumbprint(), id).await? {
             true => Ok(()),

@@ -8,7 +8,7 @@ use attestry_vault::SubmissionKey;
 use uuid::Uuid;
 
 use super::IntakeService;
-use crate::{ServiceError, kernel::own_ids::REFUSED_FILES};
+use crate::{ServiceError, boxed, kernel::own_ids::REFUSED_FILES};
 
 impl IntakeService {
     /// Keyed, so that nobody tests guesses without the key: of files wherever they are, or in one
@@ -35,7 +35,8 @@ impl IntakeService {
 
     /// Which of these files are banned from a submission, each given with whether it is common. A file that the
     /// submission has already is flagged instead, so that its contractor can still amend.
-    pub(super) async fn banned_from(
+    #[boxed]
+    pub async fn banned_from(
         &self,
         submission: Uuid,
         files: &[(Hash, bool)],

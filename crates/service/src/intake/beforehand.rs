@@ -20,7 +20,7 @@ use super::{
     scan_files::Contents,
 };
 use crate::kernel::quotas::Holder;
-use crate::{ServiceError, kernel::limiter::Limiter};
+use crate::{ServiceError, boxed, kernel::limiter::Limiter};
 
 /// Longest time to wait for a place.
 const WAIT_MAX: Duration = Duration::from_secs(60);
@@ -115,16 +115,14 @@ impl IntakeService {
     ///
     /// # Errors
     /// [`Busy`].
-    pub(super) async fn scan_turn(&self, key: Thumbprint) -> Result<Turn, Busy> {
+    #[boxed]
+    pub async fn scan_turn(&self, key: Thumbprint) -> Result<Turn, Busy> {
         self.scan_turn_of(Holder::new("key", key.0.as_bytes()), None).await
     }
 
     /// The same for a person, with the length of their request.
-    pub(super) async fn scan_turn_of(
-        &self,
-        holder: Holder,
-        bytes: Option<u64>,
-    ) -> Result<Turn, Busy> {
+    #[boxed]
+    pub async fn scan_turn_of(&self, holder: Holder, bytes: Option<u64>) -> Result<Turn, Busy> {
         self.scan_queue.turn(holder, bytes).await
     }
 
@@ -133,7 +131,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// Rules that cannot be used.
-    pub(super) async fn search_beforehand(
+    #[boxed]
+    pub async fn search_beforehand(
         &self,
         turn: Turn,
         files: Vec<(String, Bytes)>,
@@ -145,7 +144,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// Rules that cannot be used.
-    pub(super) async fn scan_with_names(
+    #[boxed]
+    pub async fn scan_with_names(
         &self,
         turn: Turn,
         files: Vec<(String, Bytes)>,

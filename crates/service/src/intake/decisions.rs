@@ -33,7 +33,7 @@ use super::{
     texts::{FILE_BYTES_MAX, ListedFile},
 };
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         access::Stated,
         authorize::{Action, Refusal},
@@ -79,7 +79,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// Those of [`Self::writable_submission`], a file that is not stored, a list past its limit, or a false receipt.
-    pub(super) async fn record_decisions(
+    #[boxed]
+    pub async fn record_decisions(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -304,7 +305,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// Those of [`crate::Service::submission_for`].
-    pub(super) async fn decisions(
+    #[boxed]
+    pub async fn decisions(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -317,7 +319,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// Those of [`crate::Service::open_sealed`].
-    pub(super) async fn open_decisions(
+    #[boxed]
+    pub async fn open_decisions(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -348,7 +351,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// A failing store.
-    pub(crate) async fn requires_decisions(&self, program: &str) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn requires_decisions(&self, program: &str) -> Result<bool, ServiceError> {
         Ok(self.kernel.ledger.file_notes().requires_decisions(program).await?)
     }
 

@@ -9,7 +9,7 @@ use uuid::Uuid;
 
 use super::IntakeService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         destruction::Destroyer,
@@ -47,7 +47,8 @@ impl IntakeService {
     /// [`ServiceError::NotFound`] for somebody else's, in the words that one that does not exist is
     /// answered with to readers; [`ServiceError::Withdrawn`], [`ServiceError::Abandoned`],
     /// [`ServiceError::Forbidden`].
-    pub(crate) async fn writable_submission(
+    #[boxed]
+    pub async fn writable_submission(
         &self,
         caller: &KeyRecord,
         action: Action,
@@ -61,7 +62,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// Those, and [`ServiceError::TooManyOpen`].
-    pub(crate) async fn prepare_submission(
+    #[boxed]
+    pub async fn prepare_submission(
         &self,
         caller: &KeyRecord,
         action: Action,
@@ -134,7 +136,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// A failing ledger. What the vault could not delete is logged, and found again by the next sweep.
-    pub(crate) async fn sweep(&self) -> Result<Swept, ServiceError> {
+    #[boxed]
+    pub async fn sweep(&self) -> Result<Swept, ServiceError> {
         let now = self.kernel.clock.now().timestamp();
         let before = now - ABANDONED_AFTER_S;
         let mut swept = Swept::default();

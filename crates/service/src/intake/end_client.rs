@@ -17,7 +17,7 @@ use uuid::Uuid;
 
 use super::IntakeService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{authorize::Action, statements::StatementsAbout},
 };
 
@@ -42,7 +42,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// Those of [`Self::prepare_submission`], too many changes, or a failing vault or log.
-    pub(super) async fn declare_end_client(
+    #[boxed]
+    pub async fn declare_end_client(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -114,7 +115,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// A failing store or vault.
-    pub(crate) async fn end_clients_for(
+    #[boxed]
+    pub async fn end_clients_for(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

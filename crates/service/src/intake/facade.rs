@@ -32,34 +32,6 @@ use crate::{
 delegate! {
     to intake;
 
-    #[doc(hidden)]
-    async fn current_manifests(&'a self, submission: Uuid) -> Result<Vec<ManifestRecord>, ServiceError>;
-
-    #[doc(hidden)]
-    async fn other_versions(
-        &'a self,
-        concerned: &'a [ConcernedSubmission],
-    ) -> Result<Vec<(Uuid, Hash)>, ServiceError>;
-    #[doc(hidden)]
-    async fn check_task(&'a self, submission: Uuid, sides: &'a [Manifest]) -> Result<Option<TaskCheck>, ServiceError>;
-    #[doc(hidden)]
-    async fn path_in(&'a self, submission: Uuid, openings: Hash, file: Hash) -> Option<String>;
-    #[doc(hidden)]
-    async fn banned_from(
-        &'a self,
-        submission: Uuid,
-        files: &'a [(Hash, bool)],
-    ) -> Result<BTreeSet<Hash>, ServiceError>;
-    #[doc(hidden)]
-    async fn read_texts(&'a self) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn sketch_of(&'a self, name: String, bytes: Vec<u8>) -> Result<Sketch, ServiceError>;
-    #[doc(hidden)]
-    async fn failed_files_for(&'a self, caller: &'a KeyRecord, submission: Uuid) -> Result<Vec<super::reread::FailedFile>, ServiceError>;
-    #[doc(hidden)]
-    async fn needs_new_scan(&'a self, record: &'a attestry_store::ledger::SubmissionRecord) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn count_unindexed(&'a self) -> Result<u64, ServiceError>;
     async fn scan_turn(&'a self, key: Thumbprint) -> Result<Turn, Busy>;
     async fn search_beforehand(
         &'a self,
@@ -77,8 +49,6 @@ delegate! {
         action: Action,
         submission: Uuid,
     ) -> Result<(), ServiceError>;
-    #[doc(hidden)]
-    async fn scan_turn_of(&'a self, holder: crate::kernel::quotas::Holder, bytes: Option<u64>) -> Result<Turn, Busy>;
     async fn prepare_submission(
         &'a self,
         caller: &'a KeyRecord,
@@ -94,20 +64,6 @@ delegate! {
         openings: Hash,
     ) -> Result<ManifestRecord, ServiceError>;
     async fn scan_due(&'a self) -> Result<(), ServiceError>;
-    #[doc(hidden)]
-    async fn declare_end_client(&'a self, caller: &'a KeyRecord, submission: Uuid, answer: EndClient) -> Result<EndClient, ServiceError>;
-    #[doc(hidden)]
-    async fn end_clients_for(&'a self, caller: &'a KeyRecord, submission: Uuid) -> Result<Vec<(LeafIndex, EndClient)>, ServiceError>;
-    #[doc(hidden)]
-    async fn exclusion_digests(&'a self, caller: &'a KeyRecord) -> Result<ExclusionDigests, ServiceError>;
-    #[doc(hidden)]
-    async fn record_decisions(&'a self, caller: &'a KeyRecord, submission: Uuid, files: Vec<FileDecisions>) -> Result<(), ServiceError>;
-    #[doc(hidden)]
-    async fn decisions(&'a self, caller: &'a KeyRecord, submission: Uuid) -> Result<DecisionsInfo, ServiceError>;
-    #[doc(hidden)]
-    async fn open_decisions(&'a self, caller: &'a KeyRecord, submission: Uuid, stated: &'a Stated) -> Result<DecisionsInfo, ServiceError>;
-    #[doc(hidden)]
-    async fn requires_decisions(&'a self, program: &'a str) -> Result<bool, ServiceError>;
 }
 
 #[doc(hidden)]

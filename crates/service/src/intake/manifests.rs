@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 use super::{IntakeService, common::is_common};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{authorize::Action, limiter::Limiter},
 };
 
@@ -105,7 +105,8 @@ impl IntakeService {
     /// # Errors
     /// [`ServiceError::Openings`] if the openings do not give the commitment,
     /// [`ServiceError::FilesMissing`], [`ServiceError::Busy`], and those of [`crate::Service::writable_submission`].
-    pub(super) async fn record_manifest(
+    #[boxed]
+    pub async fn record_manifest(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -142,12 +143,8 @@ impl IntakeService {
     }
 
     /// The path that stored openings give a file.
-    pub(super) async fn path_in(
-        &self,
-        submission: Uuid,
-        openings: Hash,
-        file: Hash,
-    ) -> Option<String> {
+    #[boxed]
+    pub async fn path_in(&self, submission: Uuid, openings: Hash, file: Hash) -> Option<String> {
         let manifest = self.manifest_in_turn(submission, openings).await.ok()?;
         manifest.files().iter().find(|it| it.sha256 == file).map(|it| it.path.clone())
     }

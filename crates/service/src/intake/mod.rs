@@ -63,7 +63,8 @@ use crate::kernel::{
 };
 
 /// The intake domain: the domains that it depends on, then its own state.
-pub(crate) struct IntakeService {
+#[doc(hidden)]
+pub struct IntakeService {
     pub(crate) kernel: Opaque<Arc<Kernel>>,
     /// Reads the text in images.
     pub(crate) pictures: Slot<Arc<dyn Ocr>>,

@@ -21,7 +21,7 @@ use uuid::Uuid;
 
 use super::IntakeService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         case_access::OPERATIONS,
@@ -159,7 +159,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] for a caller who may not submit work, or a failing store or vault.
-    pub(super) async fn exclusion_digests(
+    #[boxed]
+    pub async fn exclusion_digests(
         &self,
         caller: &KeyRecord,
     ) -> Result<ExclusionDigests, ServiceError> {

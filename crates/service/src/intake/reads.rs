@@ -14,7 +14,7 @@ use tokio::task::{Id, JoinSet};
 use uuid::Uuid;
 
 use super::{IntakeService, reader::at_once, texts::WORDS_MAX};
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// Time after which a round stores what it has.
 const ROUND: Duration = Duration::from_secs(1);
@@ -87,7 +87,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// A failing store or vault.
-    pub(crate) async fn read_texts(&self) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn read_texts(&self) -> Result<bool, ServiceError> {
         self.images.expire(Instant::now());
         self.shared_reads.expire();
         self.workers().retire_idle();
@@ -187,7 +188,8 @@ impl IntakeService {
     }
 
     /// How many submissions have files that are still to be read.
-    pub(crate) async fn count_unindexed(&self) -> Result<u64, ServiceError> {
+    #[boxed]
+    pub async fn count_unindexed(&self) -> Result<u64, ServiceError> {
         Ok(self.kernel.ledger.texts().count_due().await?)
     }
 

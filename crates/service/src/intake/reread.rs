@@ -14,7 +14,7 @@ use uuid::Uuid;
 
 use super::{IntakeService, scan::REPORT_BYTES_MAX, texts::ListedFile};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{authorize::Action, setback},
 };
 
@@ -89,10 +89,8 @@ impl IntakeService {
     }
 
     /// Whether the reader failed during the last scan of a submission that can still be scanned.
-    pub(crate) async fn needs_new_scan(
-        &self,
-        record: &SubmissionRecord,
-    ) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn needs_new_scan(&self, record: &SubmissionRecord) -> Result<bool, ServiceError> {
         Ok(!record.lifecycle().is_final()
             && record.scan.is_some()
             && self.has_failed_scan(record.id).await?
@@ -105,7 +103,8 @@ impl IntakeService {
     }
 
     /// The failed files of a submission, or none if the caller may not read it. The caller's access is not logged here.
-    pub(crate) async fn failed_files_for(
+    #[boxed]
+    pub async fn failed_files_for(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

@@ -31,7 +31,7 @@ use uuid::Uuid;
 
 use super::{IntakeService, scan_files::Contents, unscanned::PAGE};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{genesis::timestamp, statements::StatementsAbout},
 };
 
@@ -56,7 +56,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// A failing store, vault or log, or rules that cannot be used.
-    pub(super) async fn scan_due(&self) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn scan_due(&self) -> Result<(), ServiceError> {
         for record in self.kernel.ledger.people().submissions_unscanned(PAGE).await? {
             self.scan(&record, false).await?;
         }

@@ -18,7 +18,7 @@ use attestry_worker::{InMemory, Lane};
 use uuid::Uuid;
 
 use super::{IntakeService, reader::attempted, texts::unless_damaged};
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// Most files and bytes that are read for a prompt and a rubric.
 const READ_FILES_MAX: usize = 64;
@@ -92,7 +92,8 @@ impl IntakeService {
     }
 
     /// Checks the task of these manifests. The caller has authorized and logged the access.
-    pub(super) async fn check_task(
+    #[boxed]
+    pub async fn check_task(
         &self,
         submission: Uuid,
         sides: &[Manifest],

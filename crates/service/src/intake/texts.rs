@@ -20,7 +20,7 @@ use super::{
     sketch::Sketch,
     words::{each_token, initialisms, is_word},
 };
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// A larger file is not read.
 pub(crate) const FILE_BYTES_MAX: u64 = 64 << 20;
@@ -116,11 +116,8 @@ impl IntakeService {
     ///
     /// # Errors
     /// Rules that cannot be used, or a file on which the reader fails.
-    pub(crate) async fn sketch_of(
-        &self,
-        name: String,
-        bytes: Vec<u8>,
-    ) -> Result<Sketch, ServiceError> {
+    #[boxed]
+    pub async fn sketch_of(&self, name: String, bytes: Vec<u8>) -> Result<Sketch, ServiceError> {
         let text = self.transcribe_upload(name, bytes).await?;
         tokio::task::spawn_blocking(move || Sketch::for_search(&text.body))
             .await

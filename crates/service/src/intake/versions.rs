@@ -10,7 +10,7 @@ use attestry_task::paths::{is_extracted, is_extracted_from};
 use uuid::Uuid;
 
 use super::{IntakeService, example::Example, texts::unless_damaged};
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// Most submissions of a case that are compared.
 const SUBMISSIONS_MAX: usize = 100;
@@ -39,7 +39,8 @@ impl Listing {
 
 impl IntakeService {
     /// Stored files that these cases do not name, although they belong to the family of a named or erased file.
-    pub(crate) async fn other_versions(
+    #[boxed]
+    pub async fn other_versions(
         &self,
         concerned: &[ConcernedSubmission],
     ) -> Result<Vec<(Uuid, Hash)>, ServiceError> {
@@ -191,7 +192,8 @@ impl IntakeService {
     }
 
     /// A submission's manifests without those that an amendment replaced; all of them if its statements are erased.
-    pub(super) async fn current_manifests(
+    #[boxed]
+    pub async fn current_manifests(
         &self,
         submission: Uuid,
     ) -> Result<Vec<ManifestRecord>, ServiceError> {

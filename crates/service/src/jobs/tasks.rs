@@ -183,7 +183,7 @@ impl Task<Service> for Index {
             if service.follow_log().await? {
                 return Ok(Next::After(Duration::ZERO));
             }
-            let mut more = service.read_texts().await?;
+            let mut more = service.intake.read_texts().await?;
             service.clearance.compare_late_texts().await?;
             if self.items_at.is_none_or(|at| at.elapsed() >= INDEX_ITEMS_EVERY) {
                 let is_behind = service.legal.follow_items().await?;

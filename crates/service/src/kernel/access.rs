@@ -19,7 +19,7 @@ use super::{
     authorize::{Action, Thing},
     genesis::timestamp,
 };
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// Why somebody opens what is sealed, in their words.
 #[derive(Clone, Debug)]
@@ -53,7 +53,8 @@ impl Kernel {
     /// # Errors
     /// Those of [`Self::open_sealed`]; [`ServiceError::Forbidden`] for a record of who read what, and
     /// for what somebody else says against a case.
-    pub(super) async fn open_payload(
+    #[boxed]
+    pub async fn open_payload(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -84,7 +85,8 @@ impl Kernel {
     ///
     /// # Errors
     /// Those of [`crate::Service::submission_for`], [`ServiceError::PurposeMissing`], or a failing log.
-    pub(crate) async fn open_sealed(
+    #[boxed]
+    pub async fn open_sealed(
         &self,
         caller: &KeyRecord,
         action: Action,
@@ -104,7 +106,8 @@ impl Kernel {
     ///
     /// # Errors
     /// [`ServiceError::UnknownKey`], or a failing store.
-    pub(crate) async fn is_theirs(
+    #[boxed]
+    pub async fn is_theirs(
         &self,
         caller: &KeyRecord,
         record: &SubmissionRecord,

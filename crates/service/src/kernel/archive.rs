@@ -16,7 +16,7 @@ use super::{
     genesis::policies_digest,
     policies::{Policies, PolicyFileBytes},
 };
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// A bundle that was in force, and what the log says about it.
 #[derive(Clone, Debug)]
@@ -32,7 +32,8 @@ impl Kernel {
     ///
     /// # Errors
     /// A failing store, or a `policy` statement that cannot be read.
-    pub(super) async fn policy_versions(
+    #[boxed]
+    pub async fn policy_versions(
         &self,
         before: u64,
         limit: usize,
@@ -67,7 +68,8 @@ impl Kernel {
     ///
     /// # Errors
     /// A failing store.
-    pub(crate) async fn archived_policies(
+    #[boxed]
+    pub async fn archived_policies(
         &self,
         digest: Hash,
     ) -> Result<Option<Vec<PolicyFileBytes>>, ServiceError> {
@@ -126,7 +128,8 @@ impl Kernel {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`] or a failing store.
-    pub(super) async fn policy_file(&self, sha256: Hash) -> Result<Vec<u8>, ServiceError> {
+    #[boxed]
+    pub async fn policy_file(&self, sha256: Hash) -> Result<Vec<u8>, ServiceError> {
         let not_found = || ServiceError::NotFound { what: "policy file", id: sha256.to_hex() };
         let bytes = self.ledger.people().policy_file(sha256).await?.ok_or_else(not_found)?;
         if Hash::of(&bytes) == sha256 {

@@ -14,7 +14,7 @@ use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
 use super::{Kernel, authorize::Thing, read::no_submission};
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// Whether somebody may do something, by names that the service knows.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,7 +62,8 @@ impl Kernel {
     /// # Errors
     /// [`ServiceError::Forbidden`]; [`ServiceError::NotFound`] also for a submission of a program
     /// that the caller may not ask about, so that ids cannot be probed; or a failing store.
-    pub(super) async fn explain_decision(
+    #[boxed]
+    pub async fn explain_decision(
         &self,
         caller: &KeyRecord,
         question: &Question,

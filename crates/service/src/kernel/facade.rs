@@ -63,8 +63,6 @@ delegate! {
     ) -> Result<Explained, ServiceError>;
     async fn key(&'a self, thumbprint: Thumbprint) -> Result<Arc<KeyRecord>, ServiceError>;
     async fn valid_key(&'a self, thumbprint: Thumbprint) -> Result<Arc<KeyRecord>, ServiceError>;
-    #[doc(hidden)]
-    async fn acting_key(&'a self, thumbprint: Thumbprint) -> Result<Arc<KeyRecord>, ServiceError>;
     async fn register_policies(&'a self) -> Result<(), ServiceError>;
     async fn entry(&'a self, index: LeafIndex) -> Result<EntryRecord, ServiceError>;
     async fn submission_for(

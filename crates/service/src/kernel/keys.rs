@@ -6,14 +6,15 @@ use attestry_proof::key::Thumbprint;
 use attestry_store::ledger::KeyRecord;
 
 use super::Kernel;
-use crate::error::ServiceError;
+use crate::{boxed, error::ServiceError};
 
 impl Kernel {
     /// The record of a key, from the cache or the ledger.
     ///
     /// # Errors
     /// [`ServiceError::UnknownKey`] or a failing store.
-    pub(crate) async fn key(&self, thumbprint: Thumbprint) -> Result<Arc<KeyRecord>, ServiceError> {
+    #[boxed]
+    pub async fn key(&self, thumbprint: Thumbprint) -> Result<Arc<KeyRecord>, ServiceError> {
         if let Some(record) = self.keys.lock().get(&thumbprint) {
             return Ok(Arc::clone(record));
         }
@@ -33,10 +34,8 @@ impl Kernel {
     ///
     /// # Errors
     /// [`ServiceError::RevokedKey`] and those of [`Self::key`].
-    pub(crate) async fn valid_key(
-        &self,
-        thumbprint: Thumbprint,
-    ) -> Result<Arc<KeyRecord>, ServiceError> {
+    #[boxed]
+    pub async fn valid_key(&self, thumbprint: Thumbprint) -> Result<Arc<KeyRecord>, ServiceError> {
         let record = self.key(thumbprint).await?;
         match record.revoked {
             Some(at) => Err(ServiceError::RevokedKey { thumbprint, at }),

@@ -54,7 +54,8 @@ use self::{limiter::Limiter, policies::Policies, sync::Mutex};
 const KEYS_CACHED: NonZeroUsize = NonZeroUsize::new(4096).unwrap();
 
 /// The shared kernel. It depends on no domain.
-pub(crate) struct Kernel {
+#[doc(hidden)]
+pub struct Kernel {
     pub(crate) log: Log,
     pub(crate) ledger: FullLedger,
     pub(crate) vault: Vault,

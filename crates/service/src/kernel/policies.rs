@@ -27,7 +27,7 @@ use attestry_scrub::{RuleError, RuleSet};
 use attestry_store::ledger::Precondition;
 
 use super::{Kernel, genesis::policy_version};
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 pub use attestry_drafting::scan_rules::{
     PolicyFileBytes, load_scan_rules, load_scan_rules_trusting,
@@ -299,7 +299,8 @@ impl Kernel {
     /// # Errors
     /// [`ServiceError::Malformed`] if a clause text of the last one was edited or is gone; a failing
     /// store or log.
-    pub(super) async fn register_policies(&self) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn register_policies(&self) -> Result<(), ServiceError> {
         self.adopt_policies(self.policies()).await.map(drop)
     }
 

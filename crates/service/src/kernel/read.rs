@@ -23,7 +23,7 @@ use super::{
     Kernel,
     authorize::{Action, Thing},
 };
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 impl Kernel {
     /// Every entry about a submission, case, hold or release, in log order.
@@ -105,7 +105,8 @@ impl Kernel {
     ///
     /// # Errors
     /// [`ServiceError::Beyond`] or a failing store.
-    pub(crate) async fn entry(&self, index: LeafIndex) -> Result<EntryRecord, ServiceError> {
+    #[boxed]
+    pub async fn entry(&self, index: LeafIndex) -> Result<EntryRecord, ServiceError> {
         let size = self.log.head_reaching(TreeSize(index.0.saturating_add(1))).await?.size;
         if index.0 >= size.0 {
             return Err(ServiceError::Beyond { index, size });
@@ -119,7 +120,8 @@ impl Kernel {
     /// # Errors
     /// [`ServiceError::NotFound`] also when it exists but reading about it is not for the caller, so
     /// that ids cannot be probed; [`ServiceError::Forbidden`] for a caller who may read about it.
-    pub(crate) async fn submission_for(
+    #[boxed]
+    pub async fn submission_for(
         &self,
         caller: &KeyRecord,
         action: Action,
@@ -165,7 +167,8 @@ impl Kernel {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::UnknownKey`] or a failing store.
-    pub(crate) async fn own_submissions(
+    #[boxed]
+    pub async fn own_submissions(
         &self,
         caller: &KeyRecord,
         before: LeafIndex,
@@ -189,7 +192,8 @@ impl Kernel {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn work_list(
+    #[boxed]
+    pub async fn work_list(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -205,7 +209,8 @@ impl Kernel {
     ///
     /// # Errors
     /// A failing store or vault.
-    pub(crate) async fn payload_of(
+    #[boxed]
+    pub async fn payload_of(
         &self,
         submission: Uuid,
         index: LeafIndex,
@@ -254,7 +259,8 @@ impl Kernel {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`] or a failing store.
-    pub(crate) async fn public_payload(&self, digest: Hash) -> Result<Vec<u8>, ServiceError> {
+    #[boxed]
+    pub async fn public_payload(&self, digest: Hash) -> Result<Vec<u8>, ServiceError> {
         let not_found = ServiceError::NotFound { what: "published payload", id: digest.to_hex() };
         self.ledger.public_payload(digest).await?.ok_or(not_found)
     }

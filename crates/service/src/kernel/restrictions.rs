@@ -21,7 +21,7 @@ use super::{
     authorize::{Action, Refusal},
     sync::Mutex,
 };
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// Why a valid key cannot use its roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -205,10 +205,8 @@ impl Kernel {
     ///
     /// # Errors
     /// Those of [`Self::valid_key`].
-    pub(crate) async fn acting_key(
-        &self,
-        thumbprint: Thumbprint,
-    ) -> Result<Arc<KeyRecord>, ServiceError> {
+    #[boxed]
+    pub async fn acting_key(&self, thumbprint: Thumbprint) -> Result<Arc<KeyRecord>, ServiceError> {
         let key = self.valid_key(thumbprint).await?;
         Box::pin(async {
             self.refresh_restrictions().await?;

@@ -28,7 +28,7 @@ use super::{
     holds::{HoldTold, keywords_of},
 };
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     identity::enroll::OPERATIONS,
     kernel::{
         authorize::{Action, Thing},
@@ -287,11 +287,8 @@ impl LegalService {
     }
 
     /// Whether a hold is on the holder of this key, who may have another in the program that it names.
-    pub(super) async fn is_hold_on(
-        &self,
-        key: &KeyRecord,
-        said: &Hold,
-    ) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn is_hold_on(&self, key: &KeyRecord, said: &Hold) -> Result<bool, ServiceError> {
         let (HoldScope::Contractor(named), Some(person)) = (&said.scope, key.person) else {
             return Ok(false);
         };
@@ -303,7 +300,8 @@ impl LegalService {
     }
 
     /// Whether an active hold that names the caller covers a submission.
-    pub(super) async fn must_preserve(
+    #[boxed]
+    pub async fn must_preserve(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -320,7 +318,8 @@ impl LegalService {
     }
 
     /// The submissions under a hold, in ascending order: all, or those that a custodian submitted or downloaded.
-    pub(super) async fn held_copies(
+    #[boxed]
+    pub async fn held_copies(
         &self,
         custodian: Option<&KeyRecord>,
         hold: &HoldTold,
@@ -362,7 +361,8 @@ impl LegalService {
     ///
     /// # Errors
     /// A failing store. What cannot be done about one hold keeps no other waiting.
-    pub(crate) async fn remind_custodians(&self) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn remind_custodians(&self) -> Result<(), ServiceError> {
         for record in self.kernel.ledger.custodians().holds_untold(PAGE).await? {
             noted(record.id, self.tell_late(&record).await);
         }

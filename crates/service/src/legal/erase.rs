@@ -34,7 +34,7 @@ use uuid::Uuid;
 
 use super::{LegalService, persons::ordered_with};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     clearance::status::left_for_later,
     kernel::own_ids::REFUSED_FILES,
     kernel::{genesis::timestamp, own_ids::is_own_id, safeguards::Safeguard, setback},
@@ -105,7 +105,8 @@ impl LegalService {
     ///
     /// # Errors
     /// A failing journal, store, vault or log; what is left is found again.
-    pub(super) async fn erase_due(&self) -> Result<u64, ServiceError> {
+    #[boxed]
+    pub async fn erase_due(&self) -> Result<u64, ServiceError> {
         let _alone = self.erasing.lock().await;
         self.kernel.exclusive("erasure", self.erase_pending()).await
     }
@@ -325,7 +326,8 @@ impl LegalService {
     ///
     /// # Errors
     /// As [`Self::refuse_erased`].
-    pub(crate) async fn refuse_erased_here(
+    #[boxed]
+    pub async fn refuse_erased_here(
         &self,
         submission: Uuid,
         files: &[Hash],
@@ -339,7 +341,8 @@ impl LegalService {
     ///
     /// # Errors
     /// As [`Self::refuse_erased`].
-    pub(super) async fn take_back_erased(
+    #[boxed]
+    pub async fn take_back_erased(
         &self,
         submission: Uuid,
         files: &[Hash],
@@ -355,7 +358,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::FileErased`], or a failing store or vault.
-    pub(super) async fn refuse_erased(&self, files: &[Hash]) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn refuse_erased(&self, files: &[Hash]) -> Result<(), ServiceError> {
         let fingerprints = self.intake.file_fingerprints(files).await?;
         self.refuse(&fingerprints, files).await
     }
@@ -445,7 +449,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`attestry_log::journal::JournalError::OrderMissing`] if this is not the journal of the log; a failing store or vault.
-    pub(super) async fn replay_journal(&self) -> Result<u64, ServiceError> {
+    #[boxed]
+    pub async fn replay_journal(&self) -> Result<u64, ServiceError> {
         // Made at the first start, so that every backup of the keyring has it: with another key nothing
         // that was erased would be recognised when it comes back.
         self.kernel.vault.submission_key(REFUSED_FILES).await?;

@@ -51,10 +51,6 @@ use crate::{
 
 delegate_detailed! {
     to legal;
-    #[doc(hidden)]
-    async fn open_for_letter(&'a self, officer: &'a KeyRecord, request: &'a LetterRequest, link_base: &'a str) -> Uuid;
-    #[doc(hidden)]
-    async fn follow_leads(&'a self, officer: &'a KeyRecord, case: Uuid, stated: &'a Stated) -> super::cases::Leads;
 
     async fn found_to_hold(
         &'a self,
@@ -84,21 +80,6 @@ delegate_detailed! {
         example: Option<&'a crate::intake::sketch::Sketch>,
         stated: &'a Stated,
     ) -> ContentSearched;
-    #[doc(hidden)]
-    async fn search_content_among(
-        &'a self,
-        officer: &'a KeyRecord,
-        criteria: (&'a LookedFor, bool),
-        example: Option<&'a crate::intake::sketch::Sketch>,
-        stated: &'a Stated,
-    ) -> ContentSearched;
-    #[doc(hidden)]
-    async fn search_sealed_among(
-        &'a self,
-        officer: &'a KeyRecord,
-        criteria: (&'a LookedFor, bool),
-        stated: &'a Stated,
-    ) -> Searched;
     async fn search_sealed(
         &'a self,
         officer: &'a KeyRecord,
@@ -109,48 +90,7 @@ delegate_detailed! {
 
 delegate! {
     to legal;
-    #[doc(hidden)]
-    async fn attach_document(&'a self, officer: &'a KeyRecord, case: Uuid, role: DocumentRole, name: &'a str, bytes: Vec<u8>) -> Result<DocumentInfo, ServiceError>;
-    #[doc(hidden)]
-    async fn case_documents(&'a self, officer: &'a KeyRecord, case: Uuid) -> Result<Vec<DocumentInfo>, ServiceError>;
-    #[doc(hidden)]
-    async fn claimant_of(&'a self, caller: &'a KeyRecord, record: &'a CaseRecord) -> Result<Option<String>, ServiceError>;
-    #[doc(hidden)]
-    async fn case_exposure(&'a self, officer: &'a KeyRecord, case: Uuid) -> Result<Vec<ExposureRow>, ServiceError>;
-    #[doc(hidden)]
-    async fn erasure_progress(&'a self, officer: &'a KeyRecord, case: Uuid) -> Result<attestry_api::legal::matters::ErasureProgress, ServiceError>;
-    #[doc(hidden)]
-    async fn holds_to_release(&'a self, officer: &'a KeyRecord, case: &'a CaseTold) -> Result<Vec<HoldTold>, ServiceError>;
-    #[doc(hidden)]
-    async fn files_to_choose(&'a self, officer: &'a KeyRecord, submission: Uuid, stated: &'a Stated) -> Result<Vec<(Hash, String)>, ServiceError>;
-    #[doc(hidden)]
-    async fn organizations_in_case(&'a self, officer: &'a KeyRecord, case: &'a CaseTold) -> Result<Vec<(String, bool)>, ServiceError>;
-    #[doc(hidden)]
-    async fn lasting_quarantine(&'a self, record: &'a CaseRecord) -> Result<Vec<Uuid>, ServiceError>;
-    #[doc(hidden)]
-    async fn removed_by_link(&'a self, secret: &'a str) -> Result<Vec<Uuid>, ServiceError>;
-    #[doc(hidden)]
-    async fn own_files_in_case(&'a self, caller: &'a KeyRecord, submission: Uuid, case: &'a OwnCase) -> Result<Option<Vec<String>>, ServiceError>;
 
-    #[doc(hidden)]
-    async fn organizations(&'a self, officer: &'a KeyRecord) -> Result<Vec<OrganizationInfo>, ServiceError>;
-    #[doc(hidden)]
-    async fn change_organizations(
-        &'a self,
-        officer: &'a KeyRecord,
-        changes: Vec<OrganizationChange>,
-        stated: &'a Stated,
-    ) -> Result<OrganizationsChanged, ServiceError>;
-    #[doc(hidden)]
-    async fn unhandled_notices(&'a self, caller: &'a KeyRecord) -> Result<u32, ServiceError>;
-    #[doc(hidden)]
-    async fn lacks_notice_officer(&'a self) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn next_deadlines(&'a self, caller: &'a KeyRecord) -> Result<Vec<Option<i64>>, ServiceError>;
-    #[doc(hidden)]
-    async fn officer_count(&'a self, program: Option<&'a str>) -> Result<usize, ServiceError>;
-    #[doc(hidden)]
-    async fn overdue_cases(&'a self) -> Result<usize, ServiceError>;
     async fn attach_by_link(
         &'a self,
         secret: &'a str,
@@ -164,23 +104,6 @@ delegate! {
         sha256: Hash,
     ) -> Result<AttachedFile, ServiceError>;
     async fn case_by_link(&'a self, secret: &'a str) -> Result<FollowedCase, ServiceError>;
-    #[doc(hidden)]
-    async fn checked_certificate_by_link(&'a self, secret: &'a str) -> Result<(Certificate, Findings), ServiceError>;
-    #[doc(hidden)]
-    async fn checked_certificate_of_case(
-        &'a self,
-        caller: &'a KeyRecord,
-        case: Uuid,
-    ) -> Result<(Certificate, Findings), ServiceError>;
-    #[doc(hidden)]
-    async fn checked_certificate_of_submission(
-        &'a self,
-        caller: &'a KeyRecord,
-        submission: Uuid,
-        case: Uuid,
-    ) -> Result<(Certificate, Findings), ServiceError>;
-    #[doc(hidden)]
-    async fn paused_deadlines(&'a self, case: &'a CaseRecord) -> Result<Vec<String>, ServiceError>;
     async fn require_link(&'a self, secret: &'a str) -> Result<(), ServiceError>;
     async fn answer_by_link(
         &'a self,
@@ -193,13 +116,6 @@ delegate! {
         caller: &'a KeyRecord,
         case: Uuid,
     ) -> Result<Option<String>, ServiceError>;
-    #[doc(hidden)]
-    async fn keep_completed_list(
-        &'a self,
-        caller: &'a KeyRecord,
-        case: Uuid,
-        bytes: Vec<u8>,
-    ) -> Result<(Concerned, Vec<(Uuid, Hash)>), ServiceError>;
     async fn keep_list(
         &'a self,
         caller: &'a KeyRecord,
@@ -211,12 +127,6 @@ delegate! {
         caller: &'a KeyRecord,
         case: Uuid,
     ) -> Result<Vec<StepTold>, ServiceError>;
-    #[doc(hidden)]
-    async fn case_actions(
-        &'a self,
-        caller: &'a KeyRecord,
-        case: Uuid,
-    ) -> Result<Vec<CaseAction>, ServiceError>;
     async fn next_steps(
         &'a self,
         caller: &'a KeyRecord,
@@ -227,19 +137,6 @@ delegate! {
         notice: &'a Notice,
         link_base: &'a str,
     ) -> Result<NoticeReceived, ServiceError>;
-    #[doc(hidden)]
-    async fn duplicates_in_case(
-        &'a self,
-        caller: &'a KeyRecord,
-        case: Uuid,
-    ) -> Result<Vec<CaseDuplicate>, ServiceError>;
-    #[doc(hidden)]
-    async fn lift_ban(
-        &'a self,
-        caller: &'a KeyRecord,
-        sha256: Hash,
-        reason_and_session: (&'a str, SessionMethod),
-    ) -> Result<(), ServiceError>;
     async fn messages_about_case(
         &'a self,
         caller: &'a KeyRecord,
@@ -256,21 +153,11 @@ delegate! {
         case: Uuid,
         before: LeafIndex,
     ) -> Result<Vec<UseTold>, ServiceError>;
-    #[doc(hidden)]
-    async fn contractors_in(
-        &'a self,
-        record: &'a CaseRecord,
-    ) -> Result<Vec<Contractor>, ServiceError>;
     async fn cases_about(
         &'a self,
         caller: &'a KeyRecord,
         submission: Uuid,
     ) -> Result<Vec<OwnCase>, ServiceError>;
-    #[doc(hidden)]
-    async fn without_address(
-        &'a self,
-        concerned: &'a [ConcernedSubmission],
-    ) -> Result<Vec<Uuid>, ServiceError>;
     async fn case(&'a self, caller: &'a KeyRecord, case: Uuid) -> Result<CaseTold, ServiceError>;
     async fn cases(
         &'a self,
@@ -304,46 +191,6 @@ delegate! {
     ) -> Result<(), ServiceError>;
     async fn refuse_erased(&'a self, files: &'a [Hash]) -> Result<(), ServiceError>;
     async fn replay_journal(&'a self) -> Result<u64, ServiceError>;
-    #[doc(hidden)]
-    async fn hold_released_by(&'a self, officer: &'a KeyRecord, hold: Uuid) -> Result<Option<(Thumbprint, String)>, ServiceError>;
-    #[doc(hidden)]
-    async fn is_hold_on(&'a self, key: &'a KeyRecord, said: &'a Hold) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn must_preserve(&'a self, caller: &'a KeyRecord, submission: Uuid) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn held_copies(&'a self, custodian: Option<&'a KeyRecord>, hold: &'a HoldTold) -> Result<Vec<Uuid>, ServiceError>;
-    #[doc(hidden)]
-    async fn later_matches(&'a self, hold: &'a HoldTold) -> Result<Vec<Uuid>, ServiceError>;
-    #[doc(hidden)]
-    async fn reread(&'a self, caller: &'a KeyRecord, id: Uuid) -> Result<crate::intake::reread::Reread, ServiceError>;
-    #[doc(hidden)]
-    async fn reader_failures(
-        &'a self,
-        officer: &'a KeyRecord,
-        program: Option<&'a str>,
-        stated: &'a Stated,
-    ) -> Result<Vec<super::search::ReaderFailure>, ServiceError>;
-    #[doc(hidden)]
-    async fn unreadable_for_holds(
-        &'a self,
-        officer: &'a KeyRecord,
-        program: &'a str,
-    ) -> Result<(u64, Vec<Uuid>), ServiceError>;
-    #[doc(hidden)]
-    async fn list_inventory(
-        &'a self,
-        officer: &'a KeyRecord,
-        program: &'a str,
-        within: Within<'a>,
-    ) -> Result<Listing, ServiceError>;
-    #[doc(hidden)]
-    async fn preserves_only(&'a self, hold: &'a HoldTold) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn holds_in_case(
-        &'a self,
-        caller: &'a KeyRecord,
-        case: Uuid,
-    ) -> Result<Vec<HoldTold>, ServiceError>;
     async fn hold(&'a self, caller: &'a KeyRecord, id: Uuid) -> Result<HoldTold, ServiceError>;
     async fn holds(
         &'a self,
@@ -363,18 +210,6 @@ delegate! {
         seen_to: &'a SeenTo<'a>,
     ) -> Result<Vec<RecipientTold>, ServiceError>;
     async fn removals(&'a self, caller: &'a KeyRecord) -> Result<Vec<Removal>, ServiceError>;
-    #[doc(hidden)]
-    async fn named_in_notice(&'a self, caller: &'a KeyRecord, case: Uuid) -> Result<Vec<Uuid>, ServiceError>;
-    #[doc(hidden)]
-    async fn is_deletion_paused(
-        &'a self,
-        request: &'a attestry_store::legal::recipients::RecipientRecord,
-    ) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn deletion_requests(
-        &'a self,
-        caller: &'a KeyRecord,
-    ) -> Result<Vec<DeletionRequest>, ServiceError>;
     async fn acknowledge_removal(
         &'a self,
         caller: &'a KeyRecord,

@@ -27,7 +27,7 @@ use super::{
     search::{Found, LookedFor, alternatives, require_words},
 };
 use crate::{
-    Rejection, ServiceError,
+    Rejection, ServiceError, boxed,
     identity::enroll::OPERATIONS,
     kernel::{
         access::Stated,
@@ -200,14 +200,16 @@ impl LegalService {
     }
 
     /// Whether a hold preserves content without suspending its use.
-    pub(super) async fn preserves_only(&self, hold: &HoldTold) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn preserves_only(&self, hold: &HoldTold) -> Result<bool, ServiceError> {
         let payload = self.kernel.payload_of(hold.record.id, hold.record.placed).await?;
         let Some((bytes, sealed)) = payload else { return Ok(false) };
         Ok(Payload::parse(&bytes, sealed)?.preserves_only())
     }
 
     /// Who released a hold, and why; `None` while it is active, or once the statement is erased.
-    pub(super) async fn hold_released_by(
+    #[boxed]
+    pub async fn hold_released_by(
         &self,
         officer: &KeyRecord,
         hold: Uuid,
@@ -239,7 +241,8 @@ impl LegalService {
     /// # Errors
     /// Those of [`crate::Service::search_sealed`]; [`ServiceError::Malformed`] if more was found than one
     /// hold can name.
-    pub(super) async fn found_to_hold(
+    #[boxed]
+    pub async fn found_to_hold(
         &self,
         officer: &KeyRecord,
         query: Passage,
@@ -290,7 +293,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`], or a failing store or vault.
-    pub(super) async fn holds_in_case(
+    #[boxed]
+    pub async fn holds_in_case(
         &self,
         caller: &KeyRecord,
         case: Uuid,
@@ -408,11 +412,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`], or a failing store or vault.
-    pub(super) async fn hold(
-        &self,
-        caller: &KeyRecord,
-        id: Uuid,
-    ) -> Result<HoldTold, ServiceError> {
+    #[boxed]
+    pub async fn hold(&self, caller: &KeyRecord, id: Uuid) -> Result<HoldTold, ServiceError> {
         match self.hold_of_officer(caller, id).await {
             Ok(record) => self.tell_hold(record, None).await,
             Err(ServiceError::NotFound { .. }) => {
@@ -427,7 +428,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], or a failing store or vault.
-    pub(super) async fn holds(
+    #[boxed]
+    pub async fn holds(
         &self,
         caller: &KeyRecord,
         which: Holds,

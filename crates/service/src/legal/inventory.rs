@@ -12,7 +12,7 @@ use uuid::Uuid;
 
 use super::{LegalService, cases::Answer, holds::programs_of};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     intake::{draft_content::Content, texts::ListedFile},
     kernel::authorize::{Action, Thing},
     releases::no_release,
@@ -202,11 +202,12 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::UnknownKey`] or a failing store.
-    pub(super) async fn list_inventory(
-        &self,
+    #[boxed]
+    pub async fn list_inventory<'a>(
+        &'a self,
         officer: &KeyRecord,
         program: &str,
-        within: Within<'_>,
+        within: Within<'a>,
     ) -> Result<Listing, ServiceError> {
         self.kernel.authorize(Some(officer), Action::PlaceHold, Thing::Program(program))?;
         let only = programs_of(program);

@@ -35,7 +35,7 @@ use super::{
     search::alternatives,
 };
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     clearance::status::left_for_later,
     kernel::{
         authorize::{Action, Thing},
@@ -280,7 +280,8 @@ impl LegalService {
     ///
     /// # Errors
     /// A failing store.
-    pub(super) async fn later_matches(&self, hold: &HoldTold) -> Result<Vec<Uuid>, ServiceError> {
+    #[boxed]
+    pub async fn later_matches(&self, hold: &HoldTold) -> Result<Vec<Uuid>, ServiceError> {
         Ok(self.kernel.ledger.coverage().later_matches(hold.record.id).await?)
     }
 
@@ -289,7 +290,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn unreadable_for_holds(
+    #[boxed]
+    pub async fn unreadable_for_holds(
         &self,
         officer: &KeyRecord,
         program: &str,

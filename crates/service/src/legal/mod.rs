@@ -34,7 +34,8 @@ use crate::{
 };
 
 /// The legal domain: the domains that it depends on, then its own state.
-pub(crate) struct LegalService {
+#[doc(hidden)]
+pub struct LegalService {
     kernel: Opaque<Arc<Kernel>>,
     identity: Opaque<Arc<IdentityService>>,
     notifications: Opaque<Arc<NotificationsService>>,

@@ -23,7 +23,7 @@ use super::{LegalService, erase::Decision};
 use attestry_proof::payload::governance::ApprovedAct;
 
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     clearance::status::left_for_later,
     identity::approvals::Requester,
     identity::fingerprint::ADDRESS_BOOK,
@@ -299,7 +299,8 @@ impl LegalService {
     /// # Errors
     /// [`ServiceError::UnknownKey`], [`ServiceError::Forbidden`], [`ServiceError::NotFound`],
     /// [`ServiceError::OwnerOnHold`], or a failing store or vault.
-    pub(super) async fn forget_member(
+    #[boxed]
+    pub async fn forget_member(
         &self,
         caller: &KeyRecord,
         key: Thumbprint,

@@ -23,7 +23,7 @@ use uuid::Uuid;
 
 use super::LegalService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::authorize::{Action, Thing},
     kernel::setback,
     notifications::outbox::open_beside,
@@ -168,11 +168,12 @@ impl LegalService {
     /// # Errors
     /// As [`crate::Service::case`]; [`ServiceError::NotFound`] if the case asks nothing of them, and
     /// [`ServiceError::CaseStep`] for somebody who has a part in it.
-    pub(super) async fn escalate_recipient(
-        &self,
+    #[boxed]
+    pub async fn escalate_recipient<'a>(
+        &'a self,
         caller: &KeyRecord,
         (case, recipient): (Uuid, Thumbprint),
-        seen_to: &SeenTo<'_>,
+        seen_to: &SeenTo<'a>,
     ) -> Result<Vec<RecipientTold>, ServiceError> {
         let record = self.case_for(caller, case).await?;
         let malformed = |reason: String| ServiceError::Malformed { what: "reason", reason };
@@ -234,7 +235,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn removals(&self, caller: &KeyRecord) -> Result<Vec<Removal>, ServiceError> {
+    #[boxed]
+    pub async fn removals(&self, caller: &KeyRecord) -> Result<Vec<Removal>, ServiceError> {
         self.kernel.authorize(Some(caller), Action::AnswerRemoval, Thing::Key(caller))?;
         let key = caller.key.thumbprint();
         self.removals_of(self.kernel.ledger.recipients().asked_of(key, RECIPIENTS_MAX).await?).await
@@ -245,7 +247,8 @@ impl LegalService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] if it asks nothing of them, or a failing
     /// store.
-    pub(super) async fn acknowledge_removal(
+    #[boxed]
+    pub async fn acknowledge_removal(
         &self,
         caller: &KeyRecord,
         case: Uuid,
@@ -262,7 +265,8 @@ impl LegalService {
     }
 
     /// Whether legal holds cover all of a deletion request that the caller was shown.
-    pub(super) async fn is_deletion_paused(
+    #[boxed]
+    pub async fn is_deletion_paused(
         &self,
         request: &RecipientRecord,
     ) -> Result<bool, ServiceError> {
@@ -340,7 +344,8 @@ impl LegalService {
     ///
     /// # Errors
     /// A failing store.
-    pub(super) async fn record_downloads(&self) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn record_downloads(&self) -> Result<(), ServiceError> {
         while let Some(release) = self.kernel.ledger.recipients().downloads_due().await? {
             let (mut downloads, mut from) = (Vec::new(), LeafIndex(0));
             loop {

@@ -7,14 +7,15 @@ use attestry_store::{
 use uuid::Uuid;
 
 use super::LegalService;
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 impl LegalService {
     /// Queues the failed e-mails of a case that are still kept, and returns its messages as they are then.
     ///
     /// # Errors
     /// As [`crate::Service::case`].
-    pub(super) async fn resend_about_case(
+    #[boxed]
+    pub async fn resend_about_case(
         &self,
         caller: &KeyRecord,
         case: Uuid,

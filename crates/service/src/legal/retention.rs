@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 use super::LegalService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::authorize::{Action, Thing},
     kernel::setback,
 };
@@ -41,7 +41,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] or a failing store.
-    pub(super) async fn coming_due(
+    #[boxed]
+    pub async fn coming_due(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -65,7 +66,8 @@ impl LegalService {
     ///
     /// # Errors
     /// A failing store. What cannot be done for one program keeps no other waiting.
-    pub(crate) async fn open_retention_cases(&self) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn open_retention_cases(&self) -> Result<(), ServiceError> {
         for program in self.kernel.ledger.retention().programs_due(self.kernel.now(), PAGE).await? {
             if let Err(error) = self.open_cases_in(&program).await {
                 setback::note(

@@ -14,7 +14,7 @@ use super::{
     members::{link, link_in},
 };
 use crate::{
-    Service, ServiceError,
+    Service, ServiceError, boxed,
     identity::{
         account_links::EMAIL_LINK_MINUTES, replace::RECOVERY_DAYS, wrapped_keys::NewWrappedKey,
     },
@@ -27,23 +27,11 @@ use crate::{
 /// Keys read at a time.
 const PAGE: u32 = 1000;
 
-delegate! {
-    to notifications;
-    #[doc(hidden)]
-    async fn send_account_links(&'a self, email: &'a str) -> Result<(), ServiceError>;
-    #[doc(hidden)]
-    async fn request_recovery(
-        &'a self,
-        code: &'a str,
-        key: PublicKey,
-        wrapped: Option<&'a NewWrappedKey>,
-    ) -> Result<RecoveryRecord, ServiceError>;
-}
-
 impl NotificationsService {
     /// E-mails a link for each key of the person with this address. The result does not say whether there is one, or
     /// whether they have had too many links lately.
-    async fn send_account_links(&self, email: &str) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn send_account_links(&self, email: &str) -> Result<(), ServiceError> {
         for key in self.identity.keys_of_address(email).await? {
             let (thumbprint, Some(person)) = (key.key.thumbprint(), key.person) else { continue };
             let Some(code) = self.identity.issue_link(thumbprint, person, true).await? else {
@@ -64,7 +52,8 @@ impl NotificationsService {
     }
 
     /// Records a request to replace a lost key, and tells the officers who can approve it.
-    async fn request_recovery(
+    #[boxed]
+    pub async fn request_recovery(
         &self,
         code: &str,
         key: PublicKey,

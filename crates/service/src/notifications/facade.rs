@@ -21,30 +21,6 @@ delegate! {
     to notifications;
 
     async fn send_due(&'a self, courier: Option<&'a mut Courier>) -> Result<Round, ServiceError>;
-    #[doc(hidden)]
-    async fn email_invitation(&'a self, invited: &'a Invited) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn invite_all(
-        &'a self,
-        caller: &'a KeyRecord,
-        program: &'a str,
-        roles: &'a Roles,
-        invitees: &'a [Invitee],
-        mode: Mode,
-    ) -> Result<Vec<Outcome>, ServiceError>;
-    #[doc(hidden)]
-    async fn resend_invitation(
-        &'a self,
-        caller: &'a KeyRecord,
-        program: &'a str,
-        code_digest: Hash,
-    ) -> Result<Vec<(Invitee, Invited)>, ServiceError>;
-    #[doc(hidden)]
-    async fn resend_expired(
-        &'a self,
-        caller: &'a KeyRecord,
-        program: &'a str,
-    ) -> Result<Vec<(Invitee, Invited)>, ServiceError>;
     async fn register_webhook(
         &'a self,
         caller: &'a KeyRecord,

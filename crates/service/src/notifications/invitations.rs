@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 use super::{NotificationsService, invitation_text::invitation_text, outbox::Recipient};
 use crate::{
-    Service, ServiceError,
+    Service, ServiceError, boxed,
     identity::{
         directory::{Person, Standing},
         enroll::Invited,
@@ -111,19 +111,10 @@ impl<'a> Known<'a> {
 /// Whom to give an invitation, with which roles, and at which address.
 type Wanted<'a> = (Uuid, &'a Roles, &'a Invitee);
 
-delegate! {
-    to notifications;
-    #[doc(hidden)]
-    async fn deliver_invitation(&'a self, invited: &'a mut Invited) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn withhold_links(&'a self, invited: Vec<Invited>) -> Result<(), ServiceError>;
-    #[doc(hidden)]
-    async fn awaits_approval(&'a self, invitation: &'a Invitation) -> Result<bool, ServiceError>;
-}
-
 impl NotificationsService {
     /// Queues the e-mail for an invitation; `false` without a mail server or an address.
-    pub(super) async fn email_invitation(&self, invited: &Invited) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn email_invitation(&self, invited: &Invited) -> Result<bool, ServiceError> {
         let Some(person) = invited.invitation.person else { return Ok(false) };
         let Some(to) = self.recipient(person).await? else { return Ok(false) };
         let Invitation { program, inviter, .. } = &invited.invitation;
@@ -135,10 +126,8 @@ impl NotificationsService {
 
     /// Sends an invitation on its way, and says whether an e-mail was queued. Under dual control its code is cleared,
     /// and the e-mail for a staff role waits for approval.
-    pub(crate) async fn deliver_invitation(
-        &self,
-        invited: &mut Invited,
-    ) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn deliver_invitation(&self, invited: &mut Invited) -> Result<bool, ServiceError> {
         let Invitation { program, code_digest, person, .. } = &invited.invitation;
         if !self.kernel.has_dual_control(program).await? {
             return self.email_invitation(invited).await;
@@ -171,7 +160,8 @@ impl NotificationsService {
     }
 
     /// Records that the links of these e-mailed invitations are shown to no one.
-    pub(crate) async fn withhold_links(&self, invited: Vec<Invited>) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn withhold_links(&self, invited: Vec<Invited>) -> Result<(), ServiceError> {
         let ids: Vec<Hash> = invited.iter().map(|it| it.invitation.code_digest).collect();
         for batch in ids.chunks(BATCH) {
             self.kernel.ledger.governance().set_routes(batch, LinkRoute::Mailbox).await?;
@@ -180,10 +170,8 @@ impl NotificationsService {
     }
 
     /// Whether an invitation's e-mail waits for officers' approval.
-    pub(super) async fn awaits_approval(
-        &self,
-        invitation: &Invitation,
-    ) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn awaits_approval(&self, invitation: &Invitation) -> Result<bool, ServiceError> {
         let Invitation { program, roles, person: Some(person), .. } = invitation else {
             return Ok(false);
         };
@@ -197,7 +185,8 @@ impl NotificationsService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::Malformed`], or a failing store or vault.
-    pub(super) async fn invite_all(
+    #[boxed]
+    pub async fn invite_all(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -280,7 +269,8 @@ impl NotificationsService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], or a failing store or vault.
-    pub(super) async fn resend_invitation(
+    #[boxed]
+    pub async fn resend_invitation(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -299,7 +289,8 @@ impl NotificationsService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], or a failing store or vault.
-    pub(super) async fn resend_expired(
+    #[boxed]
+    pub async fn resend_expired(
         &self,
         caller: &KeyRecord,
         program: &str,

@@ -25,7 +25,8 @@ use crate::{
 };
 
 /// The notifications domain: the domains that it depends on, then its own state.
-pub(crate) struct NotificationsService {
+#[doc(hidden)]
+pub struct NotificationsService {
     kernel: Opaque<Arc<Kernel>>,
     identity: Opaque<Arc<IdentityService>>,
     /// Whether a mail server is configured.

@@ -24,7 +24,7 @@ use super::{
     instruction::{Instruction, PAUSED},
     members::SITE,
 };
-use crate::{ServiceError, identity::members::PersonProfile};
+use crate::{ServiceError, boxed, identity::members::PersonProfile};
 
 /// Messages of one round.
 const PAGE: u32 = 20;
@@ -167,10 +167,8 @@ impl NotificationsService {
     ///
     /// # Errors
     /// A failing store.
-    pub(super) async fn send_due(
-        &self,
-        mut courier: Option<&mut Courier>,
-    ) -> Result<Round, ServiceError> {
+    #[boxed]
+    pub async fn send_due(&self, mut courier: Option<&mut Courier>) -> Result<Round, ServiceError> {
         register_counters(Channel::Mail);
         let due = self.kernel.ledger.outbox().due(Channel::Mail, self.kernel.now(), PAGE).await?;
         let mut round = Round::Done;

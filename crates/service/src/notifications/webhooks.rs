@@ -25,7 +25,7 @@ use super::{
     outbox::{GIVE_UP_AFTER_S, noted, open_beside, register_counters, wait},
 };
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         sealing::sealed_under,
@@ -81,7 +81,8 @@ impl NotificationsService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::Malformed`] for an address that is not called, or a
     /// failing store or vault.
-    pub(super) async fn register_webhook(
+    #[boxed]
+    pub async fn register_webhook(
         &self,
         caller: &KeyRecord,
         reach: Reach,
@@ -116,10 +117,8 @@ impl NotificationsService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], or a failing store or vault.
-    pub(super) async fn webhook(
-        &self,
-        caller: &KeyRecord,
-    ) -> Result<Option<WebhookTold>, ServiceError> {
+    #[boxed]
+    pub async fn webhook(&self, caller: &KeyRecord) -> Result<Option<WebhookTold>, ServiceError> {
         self.kernel.authorize(
             Some(caller),
             Action::KeepWebhook,
@@ -135,7 +134,8 @@ impl NotificationsService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] or a failing store.
-    pub(super) async fn remove_webhook(&self, caller: &KeyRecord) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn remove_webhook(&self, caller: &KeyRecord) -> Result<(), ServiceError> {
         self.kernel.authorize(
             Some(caller),
             Action::KeepWebhook,
@@ -209,7 +209,8 @@ impl NotificationsService {
     ///
     /// # Errors
     /// A failing store.
-    pub(super) async fn call_due(&self, caller: &Caller) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn call_due(&self, caller: &Caller) -> Result<(), ServiceError> {
         register_counters(Channel::Webhook);
         let due =
             self.kernel.ledger.outbox().due(Channel::Webhook, self.kernel.now(), PAGE).await?;

@@ -19,7 +19,7 @@ use uuid::Uuid;
 
 use super::PortalService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     identity::{approvals::unchanged, enroll::program_name},
     kernel::authorize::{Action, Refusal, Thing},
     notifications::webhooks::webhook_url,
@@ -112,7 +112,8 @@ impl PortalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::Malformed`], or a failing store or vault.
-    pub(super) async fn put_service_account(
+    #[boxed]
+    pub async fn put_service_account(
         &self,
         admin: &KeyRecord,
         program: &str,
@@ -161,7 +162,8 @@ impl PortalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn service_accounts(
+    #[boxed]
+    pub async fn service_accounts(
         &self,
         admin: &KeyRecord,
         program: &str,
@@ -174,7 +176,8 @@ impl PortalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] or a failing store.
-    pub(super) async fn revoke_service_account(
+    #[boxed]
+    pub async fn revoke_service_account(
         &self,
         admin: &KeyRecord,
         program: &str,
@@ -203,7 +206,8 @@ impl PortalService {
     ///
     /// # Errors
     /// [`ServiceError::Unauthenticated`] or a failing store.
-    pub(super) async fn service_account(&self, token: &str) -> Result<AccountRecord, ServiceError> {
+    #[boxed]
+    pub async fn service_account(&self, token: &str) -> Result<AccountRecord, ServiceError> {
         let found = self.kernel.ledger.portal().account_with(token_digest(token)).await?;
         let refusal = |state: &str| ServiceError::Unauthenticated {
             reason: format!(

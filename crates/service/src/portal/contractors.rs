@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 use super::{PortalService, Scope};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     identity::{enroll::Invited, members::PersonProfile},
     kernel::{
         Kernel,
@@ -92,7 +92,8 @@ impl PortalService {
     }
 
     /// Invites a person as a contractor, unless they are one or have an open invitation.
-    pub(super) async fn invite_contractor(
+    #[boxed]
+    pub async fn invite_contractor(
         &self,
         account: &AccountRecord,
         profile: &PersonProfile,

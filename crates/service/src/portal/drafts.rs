@@ -17,7 +17,7 @@ use uuid::{Builder, Uuid};
 
 use super::{Actor, Content, DraftFile, PortalService, Scope};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     identity::quotas::holder_of_account,
     intake::common::is_common,
     kernel::{
@@ -108,7 +108,8 @@ impl PortalService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::Malformed`], [`ServiceError::TooLarge`], [`ServiceError::FileErased`],
     /// [`ServiceError::OnHold`], or a failing store or vault.
-    pub(super) async fn put_draft(
+    #[boxed]
+    pub async fn put_draft(
         &self,
         account: &AccountRecord,
         new: NewDraft,
@@ -168,7 +169,8 @@ impl PortalService {
     }
 
     /// As [`Self::put_draft`], with the text of a prompt. It becomes one of the files, so holds, searches and erasure cover it.
-    pub(super) async fn put_draft_with_prompt(
+    #[boxed]
+    pub async fn put_draft_with_prompt(
         &self,
         account: &AccountRecord,
         mut new: NewDraft,
@@ -186,7 +188,8 @@ impl PortalService {
     }
 
     /// The drafts with this external ID that the actor may list: at most one for each service account.
-    pub(super) async fn drafts_with_external_id(
+    #[boxed]
+    pub async fn drafts_with_external_id(
         &self,
         actor: &Actor,
         external_id: &str,
@@ -259,7 +262,8 @@ impl PortalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], or a failing store or vault.
-    pub(super) async fn draft_upload(
+    #[boxed]
+    pub async fn draft_upload(
         &self,
         actor: &Actor,
         id: Uuid,
@@ -306,7 +310,8 @@ impl PortalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::PurposeMissing`], or a failing store or vault.
-    pub(super) async fn portal_draft(
+    #[boxed]
+    pub async fn portal_draft(
         &self,
         actor: &Actor,
         id: Uuid,
@@ -324,7 +329,8 @@ impl PortalService {
     ///
     /// # Errors
     /// As for [`Self::portal_draft`].
-    pub(super) async fn draft_file(
+    #[boxed]
+    pub async fn draft_file(
         &self,
         key: &KeyRecord,
         id: Uuid,
@@ -357,7 +363,8 @@ impl PortalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], or a failing store or vault.
-    pub(super) async fn portal_drafts(
+    #[boxed]
+    pub async fn portal_drafts(
         &self,
         actor: &Actor,
         after: Option<Uuid>,
@@ -384,7 +391,8 @@ impl PortalService {
     ///
     /// # Errors
     /// A failing store or vault.
-    pub(super) async fn drafts_to_sign(
+    #[boxed]
+    pub async fn drafts_to_sign(
         &self,
         key: &KeyRecord,
         mut after: Option<Uuid>,
@@ -410,7 +418,8 @@ impl PortalService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::OnHold`], [`ServiceError::Malformed`] for a
     /// signed draft, or a failing store, vault or log.
-    pub(super) async fn erase_draft(&self, actor: &Actor, id: Uuid) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn erase_draft(&self, actor: &Actor, id: Uuid) -> Result<(), ServiceError> {
         let (draft, _) = self.draft_for(actor, id, Scope::Erase).await?;
         if !draft.is_erased {
             match self.kernel.ledger.submission(id).await? {

@@ -12,7 +12,7 @@ use serde_json::json;
 use uuid::Uuid;
 
 use super::{PortalService, Scope, accounts::recipient};
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// Log entries that are examined at a time.
 const ENTRIES: u64 = 5_000;
@@ -142,7 +142,8 @@ impl PortalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], or a failing store or vault.
-    pub(super) async fn draft_events(
+    #[boxed]
+    pub async fn draft_events(
         &self,
         account: &AccountRecord,
         after: i64,

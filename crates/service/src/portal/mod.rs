@@ -43,7 +43,8 @@ pub enum Actor {
 }
 
 /// The portal domain: the domains that it depends on, then its own state.
-pub(crate) struct PortalService {
+#[doc(hidden)]
+pub struct PortalService {
     kernel: Opaque<Arc<Kernel>>,
     identity: Opaque<Arc<IdentityService>>,
     notifications: Opaque<Arc<NotificationsService>>,

@@ -8,7 +8,7 @@ use super::{
     RegistrationService,
     judge::{Judged, Received},
 };
-use crate::{Rejection, ServiceError, kernel::statements::attestation_kind};
+use crate::{Rejection, ServiceError, boxed, kernel::statements::attestation_kind};
 
 /// Why a submission's attestations were refused.
 #[derive(Debug)]
@@ -33,7 +33,8 @@ impl From<ServiceError> for AttestationsRefused {
 
 impl RegistrationService {
     /// Logs all of the statements in one transaction, in order, or none. Those that are already logged keep their positions.
-    pub(super) async fn register_attestations(
+    #[boxed]
+    pub async fn register_attestations(
         &self,
         statements: &[&[u8]],
     ) -> Result<Vec<Logged>, AttestationsRefused> {

@@ -52,26 +52,6 @@ delegate! {
         caller: &'a KeyRecord,
         submission: Uuid,
     ) -> Result<Option<Envelope>, ServiceError>;
-    #[doc(hidden)]
-    async fn last_envelope(
-        &'a self,
-        caller: &'a KeyRecord,
-        submission: Uuid,
-    ) -> Result<Option<(Envelope, Vec<&'static str>)>, ServiceError>;
-    #[doc(hidden)]
-    async fn remembered(&'a self, caller: &'a KeyRecord) -> Result<Remembered, ServiceError>;
-    #[doc(hidden)]
-    async fn submission_titles(
-        &'a self,
-        caller: &'a KeyRecord,
-        submissions: &'a [Uuid],
-    ) -> Result<BTreeMap<Uuid, String>, ServiceError>;
-    #[doc(hidden)]
-    async fn own_attestations(
-        &'a self,
-        caller: &'a KeyRecord,
-        submission: Uuid,
-    ) -> Result<Vec<(u64, Hash, Payload)>, ServiceError>;
     async fn register_attestations(
         &'a self,
         statements: &'a [&'a [u8]],

@@ -27,7 +27,7 @@ use uuid::Uuid;
 
 use super::RegistrationService;
 use crate::{
-    Rejection, ServiceError,
+    Rejection, ServiceError, boxed,
     clearance::{flags::require_read, review::current_lists},
     kernel::{
         authorize::{Action, Thing},
@@ -168,11 +168,8 @@ impl RegistrationService {
     ///
     /// # Errors
     /// What registering the statement would answer.
-    pub(super) async fn would_take(
-        &self,
-        key: &KeyRecord,
-        payload: &Payload,
-    ) -> Result<(), Rejection> {
+    #[boxed]
+    pub async fn would_take(&self, key: &KeyRecord, payload: &Payload) -> Result<(), Rejection> {
         let subject = payload
             .subject()
             .ok_or(ServiceError::ReservedContentType { found: payload.kind().as_str() })?;

@@ -17,7 +17,8 @@ use crate::{
 };
 
 /// The registration domain: the domains that it depends on.
-pub(crate) struct RegistrationService {
+#[doc(hidden)]
+pub struct RegistrationService {
     kernel: Opaque<Arc<Kernel>>,
     identity: Opaque<Arc<IdentityService>>,
     intake: Opaque<Arc<IntakeService>>,

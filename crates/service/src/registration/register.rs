@@ -24,7 +24,7 @@ use super::{
     judge::{Judged, Received},
 };
 use crate::{
-    Rejection, ServiceError,
+    Rejection, ServiceError, boxed,
     clearance::status::left_for_later,
     kernel::{authorize::Action, read::needs_recovery},
 };
@@ -42,7 +42,8 @@ impl RegistrationService {
     /// # Errors
     /// A [`ServiceError`] for whatever is wrong with it. A statement that is logged already is
     /// never refused: it gets a receipt again, whatever became of its key or the policy since.
-    pub(super) async fn register(&self, bytes: &[u8]) -> Result<Logged, Rejection> {
+    #[boxed]
+    pub async fn register(&self, bytes: &[u8]) -> Result<Logged, Rejection> {
         let received = Received::parse(bytes)?;
         match self.admit(&received).await {
             Err(refusal) => self.logged_before(&received.statement).await?.ok_or(refusal),
@@ -177,7 +178,8 @@ impl RegistrationService {
     /// # Errors
     /// [`ServiceError::DigestMismatch`], [`ServiceError::Payload`], a failing store, and those of
     /// [`crate::Service::prepare_submission`].
-    pub(super) async fn stage_payload(
+    #[boxed]
+    pub async fn stage_payload(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

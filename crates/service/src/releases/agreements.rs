@@ -26,7 +26,7 @@ use uuid::Uuid;
 
 use super::ReleasesService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     identity::enroll::program_name,
     kernel::{
         authorize::{Action, Thing},
@@ -79,7 +79,8 @@ impl ReleasesService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] if nothing has to be accepted or the program has no
     /// such recipient, or a failing store or vault.
-    pub(super) async fn agreement(
+    #[boxed]
+    pub async fn agreement(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -122,7 +123,8 @@ impl ReleasesService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::Malformed`] or
     /// [`ServiceError::TooLarge`] for a text that cannot be one, or a failing store, vault or log.
-    pub(super) async fn set_agreement(
+    #[boxed]
+    pub async fn set_agreement(
         &self,
         caller: &KeyRecord,
         program: &str,

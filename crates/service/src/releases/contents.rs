@@ -15,7 +15,7 @@ use super::{
     MEMBERS_PER_PAGE, RELEASES_MAX, ReleaseTold, ReleasesService, restriction::Restriction,
 };
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 
@@ -54,7 +54,8 @@ pub struct Availability {
 
 impl ReleasesService {
     /// Up to `limit` members of a release that the caller was shown, in ascending order.
-    pub(super) async fn release_contents(
+    #[boxed]
+    pub async fn release_contents(
         &self,
         release: &ReleaseTold,
         after: Option<Uuid>,
@@ -84,7 +85,8 @@ impl ReleasesService {
     }
 
     /// Counts the members of a release that the caller was shown.
-    pub(super) async fn release_availability(
+    #[boxed]
+    pub async fn release_availability(
         &self,
         release: &ReleaseTold,
     ) -> Result<Availability, ServiceError> {
@@ -106,7 +108,8 @@ impl ReleasesService {
     }
 
     /// The next suspended members of a release that the caller was shown.
-    pub(super) async fn suspended_members(
+    #[boxed]
+    pub async fn suspended_members(
         &self,
         release: &ReleaseTold,
         after: Option<Uuid>,
@@ -115,7 +118,8 @@ impl ReleasesService {
     }
 
     /// The next members with a restriction, of a release that the caller was shown, in ascending order; none at the end.
-    pub(super) async fn restricted_members(
+    #[boxed]
+    pub async fn restricted_members(
         &self,
         release: &ReleaseTold,
         restriction: Restriction,
@@ -137,10 +141,8 @@ impl ReleasesService {
     }
 
     /// Whether any member of a release that the caller was shown may still be used.
-    pub(super) async fn has_usable_member(
-        &self,
-        release: &ReleaseRecord,
-    ) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn has_usable_member(&self, release: &ReleaseRecord) -> Result<bool, ServiceError> {
         // The first member nearly always decides it.
         let mut page = self.members_after(release.id, None, 1).await?;
         while let Some(last) = page.last().map(|record| record.member.submission) {
@@ -153,10 +155,8 @@ impl ReleasesService {
     }
 
     /// The releases that the caller has downloaded, newest first.
-    pub(super) async fn deliveries(
-        &self,
-        caller: &KeyRecord,
-    ) -> Result<Vec<Delivery>, ServiceError> {
+    #[boxed]
+    pub async fn deliveries(&self, caller: &KeyRecord) -> Result<Vec<Delivery>, ServiceError> {
         self.kernel.authorize(
             Some(caller),
             Action::ReadReleases,

@@ -22,7 +22,7 @@ use attestry_store::{
 
 use super::{MEMBERS_PER_PAGE, ReleaseTold, ReleasesService, Selection, preview::Fingerprint};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,
@@ -70,21 +70,23 @@ impl ReleasesService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::VersionTaken`],
     /// [`ServiceError::NothingToRelease`], or a failing store or log.
-    pub(super) async fn create_release(
-        &self,
+    #[boxed]
+    pub async fn create_release<'a>(
+        &'a self,
         caller: &KeyRecord,
         program: &str,
-        new: NewRelease<'_>,
+        new: NewRelease<'a>,
     ) -> Result<(ReleaseTold, bool), ServiceError> {
         self.create(caller, program, new, None).await
     }
 
     /// As [`Self::create_release`], but only with the members of a preview; `None` if they have changed since.
-    pub(super) async fn create_previewed_release(
-        &self,
+    #[boxed]
+    pub async fn create_previewed_release<'a>(
+        &'a self,
         caller: &KeyRecord,
         program: &str,
-        new: NewRelease<'_>,
+        new: NewRelease<'a>,
         fingerprint: Hash,
     ) -> Result<Option<ReleaseTold>, ServiceError> {
         match self.create(caller, program, new, Some(fingerprint)).await {

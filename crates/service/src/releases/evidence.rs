@@ -25,7 +25,7 @@ use uuid::Uuid;
 
 use super::{ReleaseTold, ReleasesService};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,
@@ -100,7 +100,8 @@ impl ReleasesService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`], [`ServiceError::AgreementNotAccepted`], or a
     /// failing store or log.
-    pub(super) async fn download_release(
+    #[boxed]
+    pub async fn download_release(
         &self,
         caller: &KeyRecord,
         (program, version): (&str, &str),

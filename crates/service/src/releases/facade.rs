@@ -34,15 +34,6 @@ use crate::{Service, ServiceError};
 
 delegate! {
     to releases;
-    #[doc(hidden)]
-    async fn prompt_lines(
-        &'a self,
-        caller: &'a KeyRecord,
-        release: &'a ReleaseTold,
-        after: Option<Uuid>,
-        limit: u32,
-        session: SessionMethod,
-    ) -> Result<std::collections::BTreeMap<Uuid, String>, ServiceError>;
 
     async fn agreement(
         &'a self,
@@ -63,68 +54,6 @@ delegate! {
         program: &'a str,
         new: NewRelease<'a>,
     ) -> Result<(ReleaseTold, bool), ServiceError>;
-    #[doc(hidden)]
-    async fn preview_release(
-        &'a self,
-        caller: &'a KeyRecord,
-        program: &'a str,
-        new: NewRelease<'a>,
-    ) -> Result<Preview, ServiceError>;
-    #[doc(hidden)]
-    async fn create_previewed_release(
-        &'a self,
-        caller: &'a KeyRecord,
-        program: &'a str,
-        new: NewRelease<'a>,
-        fingerprint: Hash,
-    ) -> Result<Option<ReleaseTold>, ServiceError>;
-    #[doc(hidden)]
-    async fn release_contents(
-        &'a self,
-        release: &'a ReleaseTold,
-        after: Option<Uuid>,
-        limit: u32,
-    ) -> Result<Vec<MemberSummary>, ServiceError>;
-    #[doc(hidden)]
-    async fn release_availability(
-        &'a self,
-        release: &'a ReleaseTold,
-    ) -> Result<Availability, ServiceError>;
-    #[doc(hidden)]
-    async fn suspended_members(&'a self, release: &'a ReleaseTold, after: Option<Uuid>) -> Result<Vec<Uuid>, ServiceError>;
-    #[doc(hidden)]
-    async fn restricted_members(
-        &'a self,
-        release: &'a ReleaseTold,
-        restriction: Restriction,
-        after: Option<Uuid>,
-    ) -> Result<Vec<Uuid>, ServiceError>;
-    #[doc(hidden)]
-    async fn restriction(
-        &'a self,
-        submission: Uuid,
-        release: &'a ReleaseRecord,
-    ) -> Result<Option<Restriction>, ServiceError>;
-    #[doc(hidden)]
-    async fn use_exceptions(
-        &'a self,
-        release: &'a ReleaseRecord,
-        report: &'a Use,
-    ) -> Result<Vec<(&'static str, String)>, ServiceError>;
-    #[doc(hidden)]
-    async fn has_usable_member(&'a self, release: &'a ReleaseRecord) -> Result<bool, ServiceError>;
-    #[doc(hidden)]
-    async fn deliveries(
-        &'a self,
-        caller: &'a KeyRecord,
-    ) -> Result<Vec<Delivery>, ServiceError>;
-    #[doc(hidden)]
-    async fn download_zip(
-        &'a self,
-        caller: &'a KeyRecord,
-        version: &'a str,
-        session: SessionMethod,
-    ) -> Result<ZipDownload, ServiceError>;
     async fn download_release(
         &'a self,
         caller: &'a KeyRecord,
@@ -187,23 +116,11 @@ delegate! {
         caller: &'a KeyRecord,
         from: LeafIndex,
     ) -> Result<Withdrawals, ServiceError>;
-    #[doc(hidden)]
-    async fn dispositions(
-        &'a self,
-        caller: &'a KeyRecord,
-        from: LeafIndex,
-    ) -> Result<(Vec<Disposed>, LeafIndex), ServiceError>;
     async fn newest_withdrawals(
         &'a self,
         caller: &'a KeyRecord,
         before: LeafIndex,
     ) -> Result<(Vec<Withdrawal>, Option<LeafIndex>), ServiceError>;
-    #[doc(hidden)]
-    async fn newest_dispositions(
-        &'a self,
-        caller: &'a KeyRecord,
-        before: LeafIndex,
-    ) -> Result<(Vec<Disposed>, Option<LeafIndex>), ServiceError>;
 }
 
 impl Service {

@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 use super::{Download, ReleasesService};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         own_ids::own_id,
@@ -51,7 +51,8 @@ impl ReleasesService {
     /// # Errors
     /// Those of [`crate::Service::download_release`], and [`ServiceError::Malformed`] for a time that is too
     /// short or too long.
-    pub(super) async fn link_release(
+    #[boxed]
+    pub async fn link_release(
         &self,
         caller: &KeyRecord,
         (program, version): (&str, &str),
@@ -84,7 +85,8 @@ impl ReleasesService {
     /// # Errors
     /// [`ServiceError::NotFound`] for one that this service did not make, [`ServiceError::LinkExpired`],
     /// or a failing vault.
-    pub(super) async fn open_link(&self, secret: &str) -> Result<OpenedLink, ServiceError> {
+    #[boxed]
+    pub async fn open_link(&self, secret: &str) -> Result<OpenedLink, ServiceError> {
         // The secret is not repeated.
         let unknown = || ServiceError::NotFound { what: "release", id: "with this link".into() };
         let Link { release, holder, expires_at, fingerprint } =
@@ -104,7 +106,8 @@ impl ReleasesService {
     ///
     /// # Errors
     /// [`ServiceError::RevokedKey`], and those of [`crate::Service::download_release`].
-    pub(super) async fn download_by_link(
+    #[boxed]
+    pub async fn download_by_link(
         &self,
         link: OpenedLink,
         after: Option<Uuid>,

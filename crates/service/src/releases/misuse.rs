@@ -12,11 +12,12 @@ use attestry_store::{
 };
 
 use super::ReleasesService;
-use crate::{ServiceError, notifications::notices::release_link};
+use crate::{ServiceError, boxed, notifications::notices::release_link};
 
 impl ReleasesService {
     /// The clauses that a report contradicts, each with the text of its exception.
-    pub(super) async fn use_exceptions(
+    #[boxed]
+    pub async fn use_exceptions(
         &self,
         release: &ReleaseRecord,
         report: &Use,

@@ -42,6 +42,7 @@ use uuid::Uuid;
 
 use super::ServiceError;
 use crate::{
+    boxed,
     clearance::ClearanceService,
     identity::IdentityService,
     intake::IntakeService,
@@ -76,7 +77,8 @@ pub struct ReleaseTold {
 }
 
 /// The releases domain: the domains that it depends on, then its own state.
-pub(crate) struct ReleasesService {
+#[doc(hidden)]
+pub struct ReleasesService {
     kernel: Opaque<Arc<Kernel>>,
     transparency: Opaque<Arc<TransparencyService>>,
     identity: Opaque<Arc<IdentityService>>,
@@ -113,7 +115,8 @@ impl ReleasesService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    async fn releases(
+    #[boxed]
+    pub async fn releases(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -134,7 +137,8 @@ impl ReleasesService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::NotFound`] or a failing store.
-    async fn release(
+    #[boxed]
+    pub async fn release(
         &self,
         caller: &KeyRecord,
         program: &str,
@@ -155,7 +159,8 @@ impl ReleasesService {
     ///
     /// # Errors
     /// A failing store.
-    async fn members_of_release(
+    #[boxed]
+    pub async fn members_of_release(
         &self,
         release: &ReleaseTold,
         after: Option<Uuid>,
@@ -171,7 +176,8 @@ impl ReleasesService {
     ///
     /// # Errors
     /// A failing store.
-    async fn size_of_release(
+    #[boxed]
+    pub async fn size_of_release(
         &self,
         release: &ReleaseTold,
     ) -> Result<Option<(u64, u64)>, ServiceError> {

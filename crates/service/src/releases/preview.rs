@@ -11,7 +11,7 @@ use uuid::Uuid;
 
 use super::{NewRelease, ReleasesService, contents::Occupation, create::Named};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 
@@ -97,11 +97,12 @@ pub struct Preview {
 
 impl ReleasesService {
     /// Previews a release, and changes nothing.
-    pub(super) async fn preview_release(
-        &self,
+    #[boxed]
+    pub async fn preview_release<'a>(
+        &'a self,
         caller: &KeyRecord,
         program: &str,
-        new: NewRelease<'_>,
+        new: NewRelease<'a>,
     ) -> Result<Preview, ServiceError> {
         self.kernel.authorize(Some(caller), Action::CreateRelease, Thing::Program(program))?;
         let name = Named::of(program, new)?.name.to_string();

@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 use super::{ReleaseTold, ReleasesService};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         access::Stated,
         authorize::{Action, Thing},
@@ -54,7 +54,8 @@ fn first_line(prompt: &str) -> Option<String> {
 
 impl ReleasesService {
     /// The lines of up to `limit` members that may be used; none unless the caller may download the release. One access is logged.
-    pub(super) async fn prompt_lines(
+    #[boxed]
+    pub async fn prompt_lines(
         &self,
         caller: &KeyRecord,
         release: &ReleaseTold,

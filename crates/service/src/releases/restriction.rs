@@ -8,13 +8,14 @@ use uuid::Uuid;
 
 use super::ReleasesService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     clearance::{recall::disposition_in, review::current_lists},
 };
 
 impl ReleasesService {
     /// The current restriction on a member of a release that the caller was shown.
-    pub(super) async fn restriction(
+    #[boxed]
+    pub async fn restriction(
         &self,
         submission: Uuid,
         release: &ReleaseRecord,

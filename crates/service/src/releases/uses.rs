@@ -24,7 +24,7 @@ use uuid::Uuid;
 
 use super::{RELEASES_MAX, ReleaseTold, ReleasesService};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         judgement::Judgement,
@@ -208,7 +208,8 @@ impl ReleasesService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], or a failing store or vault.
-    pub(super) async fn uses(
+    #[boxed]
+    pub async fn uses(
         &self,
         caller: &KeyRecord,
         run: Option<&str>,
@@ -230,7 +231,8 @@ impl ReleasesService {
     ///
     /// # Errors
     /// As [`Self::uses`].
-    pub(super) async fn uses_of_release(
+    #[boxed]
+    pub async fn uses_of_release(
         &self,
         caller: &KeyRecord,
         release: &ReleaseRecord,
@@ -245,7 +247,8 @@ impl ReleasesService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`] also where it is not for the caller, or a failing store or vault.
-    pub(super) async fn lineage(
+    #[boxed]
+    pub async fn lineage(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

@@ -17,7 +17,7 @@ use attestry_store::{
 
 use super::{RELEASES_MAX, ReleasesService};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     clearance::recall::disposition_in,
     kernel::authorize::{Action, Thing},
 };
@@ -58,7 +58,8 @@ impl ReleasesService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(super) async fn withdrawals(
+    #[boxed]
+    pub async fn withdrawals(
         &self,
         caller: &KeyRecord,
         from: LeafIndex,
@@ -68,7 +69,8 @@ impl ReleasesService {
     }
 
     /// The same, each with its disposition, and from where to go on.
-    pub(super) async fn dispositions(
+    #[boxed]
+    pub async fn dispositions(
         &self,
         caller: &KeyRecord,
         from: LeafIndex,
@@ -89,7 +91,8 @@ impl ReleasesService {
     ///
     /// # Errors
     /// As [`Self::withdrawals`].
-    pub(super) async fn newest_withdrawals(
+    #[boxed]
+    pub async fn newest_withdrawals(
         &self,
         caller: &KeyRecord,
         before: LeafIndex,
@@ -99,7 +102,8 @@ impl ReleasesService {
     }
 
     /// The same, each with its disposition.
-    pub(super) async fn newest_dispositions(
+    #[boxed]
+    pub async fn newest_dispositions(
         &self,
         caller: &KeyRecord,
         mut before: LeafIndex,

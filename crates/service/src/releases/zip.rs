@@ -34,7 +34,7 @@ use uuid::Uuid;
 
 use super::{Download, ReleasesService, evidence::Proven};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         pieces,
@@ -58,7 +58,8 @@ pub struct ZipDownload {
 
 impl ReleasesService {
     /// As [`Self::download_release`], for a ZIP archive.
-    pub(super) async fn download_zip(
+    #[boxed]
+    pub async fn download_zip(
         &self,
         caller: &KeyRecord,
         version: &str,

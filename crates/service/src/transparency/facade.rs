@@ -26,8 +26,6 @@ delegate! {
     async fn checkpoint(&'a self) -> Vec<u8>;
     async fn cosigned_checkpoint(&'a self, size: TreeSize)
     -> Result<Option<Vec<u8>>, ServiceError>;
-    #[doc(hidden)]
-    async fn witnessed_checkpoint(&'a self) -> Result<Option<Vec<u8>>, ServiceError>;
     async fn proof_file(&'a self, index: LeafIndex) -> Result<Vec<u8>, ServiceError>;
 }
 

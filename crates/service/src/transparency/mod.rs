@@ -16,7 +16,8 @@ use attestry_platform::opaque::Opaque;
 use crate::kernel::{Kernel, sync::Mutex};
 
 /// The transparency domain: the domains that it depends on, then its own state.
-pub(crate) struct TransparencyService {
+#[doc(hidden)]
+pub struct TransparencyService {
     kernel: Opaque<Arc<Kernel>>,
     /// Witnesses that are asked to cosign checkpoints.
     witnesses: OnceLock<Vec<Arc<Witness>>>,

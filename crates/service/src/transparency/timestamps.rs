@@ -14,7 +14,7 @@ use attestry_proof::{
 use attestry_store::transparency::timestamps::TimestampRecord;
 
 use super::TransparencyService;
-use crate::{ServiceError, kernel::setback};
+use crate::{ServiceError, boxed, kernel::setback};
 
 /// Seconds from an attempt that failed to the next; each wait after that is twice as long.
 const FIRST_WAIT_S: i64 = 60;
@@ -53,7 +53,8 @@ impl TransparencyService {
     ///
     /// # Errors
     /// A failing store. An authority that fails is noted, and asked again later.
-    pub(super) async fn stamp_due(
+    #[boxed]
+    pub async fn stamp_due(
         &self,
         authority: &Authority,
         attempts: &mut Attempts,

@@ -13,7 +13,7 @@ use super::{
     TransparencyService,
     witnesses::{CHECKPOINTS_COMPARED, with_lines},
 };
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// Seconds after which a witness is asked to cosign an unchanged checkpoint again.
 pub(super) const RENEW_AFTER_S: i64 = 300;
@@ -81,7 +81,8 @@ impl TransparencyService {
     ///
     /// # Errors
     /// A failing store or signer.
-    pub(super) async fn witnessed_checkpoint(&self) -> Result<Option<Vec<u8>>, ServiceError> {
+    #[boxed]
+    pub async fn witnessed_checkpoint(&self) -> Result<Option<Vec<u8>>, ServiceError> {
         let newest = TreeSize(u64::MAX);
         let found = self.kernel.ledger.cosignatures().before(newest, CHECKPOINTS_COMPARED).await?;
         self.follow_renewals(&found).await?;

@@ -17,7 +17,7 @@ use attestry_proof::{
 use attestry_store::transparency::cosignatures::{ConflictRecord, CosignatureRecord};
 
 use super::{TransparencyService, timestamps::Attempts, witnessed::RENEW_AFTER_S};
-use crate::{ServiceError, kernel::setback};
+use crate::{ServiceError, boxed, kernel::setback};
 
 /// Intervals that an entry may wait for a cosignature before the witness is late.
 const INTERVALS_MAX: i64 = 3;
@@ -63,7 +63,8 @@ impl TransparencyService {
     ///
     /// # Errors
     /// A failing store.
-    pub(super) async fn witnesses(&self) -> Result<Vec<WitnessTold>, ServiceError> {
+    #[boxed]
+    pub async fn witnesses(&self) -> Result<Vec<WitnessTold>, ServiceError> {
         let (now, checkpoint) = (self.kernel.now(), self.kernel.log.checkpoint());
         let mut told = Vec::new();
         for witness in self.witnesses.get().into_iter().flatten() {
@@ -85,7 +86,8 @@ impl TransparencyService {
     ///
     /// # Errors
     /// A failing store.
-    pub(super) async fn is_contradicted(&self) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn is_contradicted(&self) -> Result<bool, ServiceError> {
         for witness in self.witnesses.get().into_iter().flatten() {
             if self.conflict_with(witness).await?.is_some() {
                 return Ok(true);
@@ -98,7 +100,8 @@ impl TransparencyService {
     ///
     /// # Errors
     /// A failing store. A witness that fails is noted, and asked again later.
-    pub(super) async fn cosign_due(
+    #[boxed]
+    pub async fn cosign_due(
         &self,
         witness: &Witness,
         attempts: &mut Attempts,
@@ -225,7 +228,8 @@ impl TransparencyService {
 
     /// The newest checkpoint, with the cosignatures that there are for exactly its size. Without them if the
     /// store fails: it is the log's own word that everybody needs.
-    pub(super) async fn checkpoint(&self) -> Vec<u8> {
+    #[boxed]
+    pub async fn checkpoint(&self) -> Vec<u8> {
         let newest = self.kernel.log.checkpoint();
         match self.kernel.ledger.cosignatures().of_size(newest.head.size).await {
             Ok(cosignatures) => with_lines(&newest.note, &cosignatures),
@@ -240,7 +244,8 @@ impl TransparencyService {
     ///
     /// # Errors
     /// A failing store or signer.
-    pub(super) async fn cosigned_checkpoint(
+    #[boxed]
+    pub async fn cosigned_checkpoint(
         &self,
         size: TreeSize,
     ) -> Result<Option<Vec<u8>>, ServiceError> {
@@ -258,7 +263,8 @@ impl TransparencyService {
     ///
     /// # Errors
     /// [`ServiceError::Log`] if no checkpoint covers it yet, or a failing store.
-    pub(super) async fn proof_file(&self, index: LeafIndex) -> Result<Vec<u8>, ServiceError> {
+    #[boxed]
+    pub async fn proof_file(&self, index: LeafIndex) -> Result<Vec<u8>, ServiceError> {
         let (size, note) = match self.cosigned_with(index).await? {
             Some(snapshot) => (snapshot.head.size, snapshot.note),
             None => {

@@ -91,17 +91,17 @@ async fn invitation(
     f: Frame,
     Form(Code { code }): Form<Code>,
 ) -> Result<Response, Problem> {
-    let invitation = app.service.require_invitation(&code).await?;
+    let invitation = app.service.identity.require_invitation(&code).await?;
     let by = match invitation.inviter {
         Some(key) => {
-            let inviter = app.service.key(key).await?;
+            let inviter = app.service.kernel.key(key).await?;
             let is_of_program = inviter.program == invitation.program;
             if is_of_program { "enroll-by-program" } else { "enroll-by-service" }
         }
         None if invitation.opens_the_log() => "enroll-by-operator",
         None => "enroll-by-sign-in",
     };
-    let email = app.service.address_of(invitation.person).await?;
+    let email = app.service.identity.address_of(invitation.person).await?;
     let mut described = Described::new(&app, &f, &invitation.program, email).await;
     described.stores_passphrase |= invitation.inviter.is_none() && !invitation.opens_the_log();
     let role = |role: &Role| {
@@ -110,7 +110,7 @@ async fn invitation(
     };
     let roles = invitation.roles.as_slice().iter().map(role).collect();
     described.facts.push((f.say("enroll-invited-as"), roles));
-    let sender = app.service.sender(&invitation.program, invitation.inviter).await?;
+    let sender = app.service.identity.sender(&invitation.program, invitation.inviter).await?;
     let inviter =
         sender.inviter.map_or_else(|| f.say(by), |it| format!("{} ({})", it.name, it.email));
     let lines = [inviter].into_iter().chain(sender.organization).collect();
@@ -129,9 +129,9 @@ async fn recovery_link(
     f: Frame,
     Form(Code { code }): Form<Code>,
 ) -> Result<Response, Problem> {
-    let link = app.service.account_link(&code).await?;
-    let lost = app.service.key(link.thumbprint).await?;
-    let email = app.service.address_of(Some(link.person)).await?;
+    let link = app.service.identity.account_link(&code).await?;
+    let lost = app.service.kernel.key(link.thumbprint).await?;
+    let email = app.service.identity.address_of(Some(link.person)).await?;
     let mut described = Described::new(&app, &f, &lost.program, email).await;
     // An officer's link is for members whom e-mail may not reach.
     described.stores_passphrase &= link.by_email;
@@ -150,8 +150,8 @@ struct AccountPage<'a> {
 async fn account(State(app): App, f: Frame) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
-    let stored = app.service.wrapped_keys(key).await?;
-    let email = app.service.address_of(key.person).await?;
+    let stored = app.service.identity.wrapped_keys(key).await?;
+    let email = app.service.identity.address_of(key.person).await?;
     let Described { name, stores_passphrase, .. } =
         Described::new(&app, &f, &key.program, email).await;
     let is_single_sign_on =

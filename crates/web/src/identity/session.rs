@@ -74,7 +74,7 @@ pub(crate) async fn sign_out(
     match signs_out(&app, &headers, &form.csrf_token).await {
         Ok(Some(caller)) => {
             if let Some(session) = &caller.session {
-                app.service.end_session(&caller.key, session.id).await?;
+                app.service.identity.end_session(&caller.key, session.id).await?;
             }
         }
         // A page elsewhere sends no cookie along, and signs nobody out.

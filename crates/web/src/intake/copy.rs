@@ -30,7 +30,7 @@ pub(crate) async fn download(
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
-    let statements = app.service.own_attestations(key, id).await?;
+    let statements = app.service.registration.own_attestations(key, id).await?;
     let payloads: Vec<&Payload> = statements.iter().map(|(_, _, payload)| payload).collect();
     let texts = texts(&payloads, app.service.policies().clauses());
     let answers = answers(&payloads, &texts).unwrap_or_default();
@@ -38,8 +38,8 @@ pub(crate) async fn download(
         signer: app.service.signer_name(key).await?,
         program: key.program.clone(),
         origin: f.origin().to_owned(),
-        sides: app.service.signed_file_lists(key, id).await?.to_vec(),
-        proof: app.service.own_statements(key, id).await?,
+        sides: app.service.clearance.signed_file_lists(key, id).await?.to_vec(),
+        proof: app.service.audit.own_statements(key, id).await?,
         answers,
         texts: texts.iter().map(|text| display_markdown(text)).collect(),
         statements,

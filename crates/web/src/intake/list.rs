@@ -78,18 +78,18 @@ pub(crate) async fn list(
     }
     let key = &member.caller.key;
     let before = LeafIndex(page.before.unwrap_or(u64::MAX));
-    let mut records = app.service.own_submissions(key, before, SUBMISSIONS + 1).await?;
+    let mut records = app.service.kernel.own_submissions(key, before, SUBMISSIONS + 1).await?;
     let has_more = records.len() > SUBMISSIONS as usize;
     records.truncate(SUBMISSIONS as usize);
     let ids: Vec<Uuid> = records.iter().map(|record| record.id).collect();
-    let mut titles = app.service.submission_titles(key, &ids).await?;
+    let mut titles = app.service.registration.submission_titles(key, &ids).await?;
     let mut rows = Vec::with_capacity(records.len());
     for record in &records {
         rows.push(row(&app, &f, key, record, titles.remove(&record.id)).await?);
     }
     let older = records.last().filter(|_| has_more).map(|last| last.opened.0);
     let submits = may_submit(&app, key).is_ok();
-    let drafts = app.service.drafts_to_sign(key, None, SUBMISSIONS + 1).await?;
+    let drafts = app.service.portal.drafts_to_sign(key, None, SUBMISSIONS + 1).await?;
     let has_more_prepared = drafts.len() > SUBMISSIONS as usize;
     let prepared = drafts.into_iter().take(SUBMISSIONS as usize).map(|draft| {
         (draft.id, draft.content.and_then(|content| content.title).unwrap_or(draft.external_id))
@@ -106,17 +106,17 @@ async fn row(
     title: Option<String>,
 ) -> Result<Row, Problem> {
     let ledger = app.service.ledger();
-    let manifests = app.service.current_manifests(record.id).await?;
+    let manifests = app.service.intake.current_manifests(record.id).await?;
     let times = ledger.committed_at(&[record.opened]).await.map_err(ServiceError::from)?;
     let is_pending = !record.lifecycle().is_suspended_by_hold()
         && [Status::Attested, Status::Reviewed].contains(&record.state());
     let is_blocked = is_pending
-        && match app.service.obstacles(key, record.id).await {
+        && match app.service.clearance.obstacles(key, record.id).await {
             Err(ServiceError::Forbidden(_) | ServiceError::Busy) => false,
             obstacles => obstacles?.blocks(),
         };
     let state = own_status(app, record, is_blocked).await?;
-    let must_preserve = app.service.must_preserve(key, record.id).await?;
+    let must_preserve = app.service.legal.must_preserve(key, record.id).await?;
     let (next, action) = match state {
         _ if is_blocked => ("next-blocked", Some(("next-see-why", "#flags"))),
         "received" => ("next-finish", Some(("next-finish-go", "/amend"))),
@@ -144,7 +144,7 @@ async fn row(
 
 /// Whether the contractor has objected in every case that quarantines a submission.
 async fn has_responded(app: &AppState, key: &KeyRecord, record: &SubmissionRecord) -> bool {
-    let mut cases = app.service.cases_about(key, record.id).await.unwrap_or_default();
+    let mut cases = app.service.legal.cases_about(key, record.id).await.unwrap_or_default();
     cases.retain(|case| case.is_locked);
     !cases.is_empty() && cases.iter().all(|case| !case.objected.is_empty() && case.form.is_none())
 }

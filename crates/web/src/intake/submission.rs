@@ -64,7 +64,7 @@ pub(crate) async fn statements(
 ) -> Result<Response, Problem> {
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let sequence = app.service.own_statements(&member.caller.key, id).await?;
+    let sequence = app.service.audit.own_statements(&member.caller.key, id).await?;
     let headers = [
         (header::CONTENT_TYPE, "application/cbor-seq"),
         (header::CACHE_CONTROL, "private, no-store"),
@@ -180,17 +180,18 @@ pub(crate) async fn show(
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let caller: &Caller = &member.caller;
-    let (record, _) = app.service.submission_for(&caller.key, Action::ReadSubmission, id).await?;
+    let (record, _) =
+        app.service.kernel.submission_for(&caller.key, Action::ReadSubmission, id).await?;
     let stated = purpose.stated(caller)?;
     let before = LeafIndex(page.before.unwrap_or(u64::MAX));
-    let events = match app.service.last_custody(&caller.key, id, before, &stated).await {
+    let events = match app.service.audit.last_custody(&caller.key, id, before, &stated).await {
         Err(ServiceError::PurposeMissing) => {
             let name = SubmissionNames::load(&app, &f, &[id]).await?.of(id);
             return Ok(f.show(&PurposePage { f: &f, id, name, purposes: &PURPOSES }));
         }
         events => events?,
     };
-    let cases = match app.service.cases_about(&caller.key, id).await {
+    let cases = match app.service.legal.cases_about(&caller.key, id).await {
         // They are for whoever submitted it.
         Err(ServiceError::Forbidden(_)) => Vec::new(),
         cases => cases?,
@@ -201,23 +202,25 @@ pub(crate) async fn show(
     };
     let review = events.iter().rfind(review).filter(|_| standing == Standing::SentBack);
     let told = review.map(|event| event.index);
-    let exports = app.service.submission_for(&caller.key, Action::ExportContent, id).await.is_ok();
+    let exports =
+        app.service.kernel.submission_for(&caller.key, Action::ExportContent, id).await.is_ok();
     let older = events.first().filter(|first| first.previous.is_some());
-    let may_amend =
-        app.service.amendable(&caller.key, id).await.is_ok() && !record.lifecycle().is_lost();
-    let is_own = app.service.is_theirs(&caller.key, &record).await?;
-    let reads = app.service.submission_for(&caller.key, Action::ReadContent, id).await.is_ok();
+    let may_amend = app.service.registration.amendable(&caller.key, id).await.is_ok()
+        && !record.lifecycle().is_lost();
+    let is_own = app.service.kernel.is_theirs(&caller.key, &record).await?;
+    let reads =
+        app.service.kernel.submission_for(&caller.key, Action::ReadContent, id).await.is_ok();
     let obstacles = match reads {
-        true => app.service.obstacles(&caller.key, id).await?,
+        true => app.service.clearance.obstacles(&caller.key, id).await?,
         false => Obstacles::default(),
     };
     let sides = match reads && is_own {
-        true => app.service.listed_files(&caller.key, id, &stated).await?,
+        true => app.service.clearance.listed_files(&caller.key, id, &stated).await?,
         false => Sides::default(),
     };
     let others: Vec<Uuid> = obstacles.raised.iter().flat_map(|it| it.others.clone()).collect();
-    let title = app.service.submission_titles(&caller.key, &[id]).await?.remove(&id);
-    let end_clients = app.service.end_clients_for(&caller.key, id).await?;
+    let title = app.service.registration.submission_titles(&caller.key, &[id]).await?.remove(&id);
+    let end_clients = app.service.intake.end_clients_for(&caller.key, id).await?;
     let end_clients = Vec::from_iter(end_clients.iter().rev().map(|(_, answer)| match answer {
         EndClient::None => f.say("end-client-none"),
         EndClient::Named(name) => name.to_string(),
@@ -227,8 +230,8 @@ pub(crate) async fn show(
     for case in &cases {
         shown_cases.push(case_of(&f, case, Accusation::of(&app, &f, &caller.key, id, case).await?));
     }
-    let reads_signed =
-        reads || (is_own && app.service.own_attestations(&caller.key, id).await.is_ok());
+    let reads_signed = reads
+        || (is_own && app.service.registration.own_attestations(&caller.key, id).await.is_ok());
     Ok(f.show(&SubmissionPage {
         end_clients,
         f: &f,
@@ -236,7 +239,7 @@ pub(crate) async fn show(
         title,
         may_withdraw: is_own && may_withdraw(&record),
         is_own,
-        must_preserve: is_own && app.service.must_preserve(&caller.key, id).await?,
+        must_preserve: is_own && app.service.legal.must_preserve(&caller.key, id).await?,
         may_amend,
         is_unfinished: [Standing::Received, Standing::SentBack].contains(&standing),
         reads_files: reads && !is_own,
@@ -250,8 +253,8 @@ pub(crate) async fn show(
             status(&app, &record).await?
         },
         obstacles,
-        failed: app.service.failed_files_for(&caller.key, id).await?,
-        needs_new_scan: reads && app.service.needs_new_scan(&record).await?,
+        failed: app.service.intake.failed_files_for(&caller.key, id).await?,
+        needs_new_scan: reads && app.service.intake.needs_new_scan(&record).await?,
         purposes: record.cleared.iter().map(|purpose| purpose.as_str()).collect(),
         missing: record.attested.missing().map(|kind| kind.as_str()).collect(),
         manifests: files(&app, id, &sides, from).await?,
@@ -272,7 +275,7 @@ pub(crate) async fn reread(
     act: Act,
 ) -> Result<Redirect, Problem> {
     let (id, purpose) = (submission_id(&id)?, purpose.stated_in(None)?.purpose);
-    app.service.reread(&act.key, id).await?;
+    app.service.legal.reread(&act.key, id).await?;
     let query = purpose.map(|it| format!("?purpose={}", it.as_str())).unwrap_or_default();
     Ok(Redirect::to(&format!("/submissions/{id}{query}")))
 }
@@ -293,7 +296,7 @@ async fn files(
     from: usize,
 ) -> Result<Vec<Files>, Problem> {
     let manifests = app.service.ledger().manifests_of(id).await.map_err(ServiceError::from)?;
-    let current = app.service.current_manifests(id).await?;
+    let current = app.service.intake.current_manifests(id).await?;
     let mut files = Vec::with_capacity(manifests.len());
     for manifest in &manifests {
         let side = sides.iter().find(|side| side.commitment() == manifest.commitment);

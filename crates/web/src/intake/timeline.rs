@@ -30,7 +30,7 @@ pub(super) async fn steps(
     told: Option<LeafIndex>,
 ) -> Result<Vec<Vec<Event>>, Problem> {
     let keys = events.iter().filter_map(actor_of).collect();
-    let names = match app.service.names_of(reader, keys).await {
+    let names = match app.service.identity.names_of(reader, keys).await {
         Err(ServiceError::Forbidden(_)) => Default::default(),
         names => names?,
     };

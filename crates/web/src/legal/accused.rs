@@ -38,7 +38,7 @@ impl Accusation {
         });
         Ok(Self {
             is_current: case.is_concerned,
-            files: app.service.own_files_in_case(key, submission, case).await?,
+            files: app.service.legal.own_files_in_case(key, submission, case).await?,
             deadline,
         })
     }

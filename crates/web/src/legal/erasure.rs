@@ -23,7 +23,7 @@ pub(crate) async fn for_claimant(
     _: FilesNotices,
     Path(secret): Path<String>,
 ) -> Result<Response, Problem> {
-    download(app.service.checked_certificate_by_link(&secret).await?).await
+    download(app.service.legal.checked_certificate_by_link(&secret).await?).await
 }
 
 /// `GET /cases/{id}/erasure.pdf`.
@@ -34,7 +34,7 @@ pub(crate) async fn for_officer(
 ) -> Result<Response, Problem> {
     let case = case_id(&case)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    download(app.service.checked_certificate_of_case(&member.caller.key, case).await?).await
+    download(app.service.legal.checked_certificate_of_case(&member.caller.key, case).await?).await
 }
 
 /// `GET /submissions/{id}/cases/{case}/erasure.pdf`.
@@ -45,8 +45,10 @@ pub(crate) async fn for_contractor(
 ) -> Result<Response, Problem> {
     let (id, case) = (submission_id(&id)?, case_id(&case)?);
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    download(app.service.checked_certificate_of_submission(&member.caller.key, id, case).await?)
-        .await
+    download(
+        app.service.legal.checked_certificate_of_submission(&member.caller.key, id, case).await?,
+    )
+    .await
 }
 
 fn case_id(text: &str) -> Result<Uuid, Problem> {
@@ -60,5 +62,5 @@ pub(crate) async fn status_for_claimant(
     Path((secret, id)): Path<(String, String)>,
 ) -> Result<Response, Problem> {
     let id = submission_id(&id)?;
-    Ok(status_proof_download(id, app.service.status_proof_by_link(&secret, id).await?))
+    Ok(status_proof_download(id, app.service.audit.status_proof_by_link(&secret, id).await?))
 }

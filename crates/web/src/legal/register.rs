@@ -56,13 +56,13 @@ pub(crate) async fn register(
     Query(page): Query<Before>,
 ) -> Result<Response, Problem> {
     let before = page.before.unwrap_or(u64::MAX);
-    let cases = app.service.public_cases(LeafIndex(before)).await?;
+    let cases = app.service.legal.public_cases(LeafIndex(before)).await?;
     let last = cases.last().map(|case| case.opened);
     let older = match last {
-        Some(last) if !app.service.public_cases(last).await?.is_empty() => Some(last.0),
+        Some(last) if !app.service.legal.public_cases(last).await?.is_empty() => Some(last.0),
         _ => None,
     };
-    let years = app.service.years_of_cases().await?;
+    let years = app.service.legal.years_of_cases().await?;
     Ok(f.show(&RegisterPage {
         f: &f,
         years: years.iter().rev().map(|year| year_of(&f, year)).collect(),

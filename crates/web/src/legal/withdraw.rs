@@ -67,7 +67,7 @@ pub(crate) async fn form(
 ) -> Result<Response, Problem> {
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    app.service.submission_for(&member.caller.key, Action::Withdraw, id).await?;
+    app.service.kernel.submission_for(&member.caller.key, Action::Withdraw, id).await?;
     Ok(f.show(&WithdrawPage::new(&f, Some(id), &Typed::default())))
 }
 
@@ -81,7 +81,7 @@ pub(crate) async fn draft(
     let (id, typed) = (submission_id(&id)?, Typed::new(pairs));
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
-    app.service.submission_for(key, Action::Withdraw, id).await?;
+    app.service.kernel.submission_for(key, Action::Withdraw, id).await?;
     match statement(&app, key, id, &typed).await {
         Ok(payload) => {
             let place = format!("/submissions/{id}");
@@ -125,7 +125,7 @@ pub(crate) async fn draft_for_all(
     if ids.is_empty() {
         return Ok(Redirect::to(HOME).into_response());
     }
-    let mut titles = app.service.submission_titles(key, &ids).await?;
+    let mut titles = app.service.registration.submission_titles(key, &ids).await?;
     let (mut payloads, mut names) = (Vec::new(), Vec::new());
     for id in ids {
         match statement(&app, key, id, &typed).await {
@@ -144,7 +144,7 @@ async fn withdrawable(app: &AppState, key: &KeyRecord) -> Result<Vec<Uuid>, Prob
     const PAGE: u32 = 500;
     let (mut ids, mut before) = (Vec::new(), LeafIndex(u64::MAX));
     loop {
-        let records = app.service.own_submissions(key, before, PAGE).await?;
+        let records = app.service.kernel.own_submissions(key, before, PAGE).await?;
         let Some(oldest) = records.last() else { return Ok(ids) };
         before = oldest.opened;
         ids.extend(records.iter().filter(|record| may_withdraw(record)).map(|record| record.id));
@@ -194,7 +194,7 @@ async fn envelope(
     caller: &KeyRecord,
     id: Uuid,
 ) -> Result<(Envelope, Vec<&'static str>), Problem> {
-    let earlier = app.service.last_envelope(caller, id).await?;
+    let earlier = app.service.registration.last_envelope(caller, id).await?;
     let (earlier, unanswered) = earlier.ok_or_else(|| {
         Problem::not_found("you have stated nothing yet that could be taken back")
     })?;

@@ -35,7 +35,7 @@ pub(super) async fn told(
     app: &AppState,
     key: &KeyRecord,
 ) -> Result<Option<AgreementTold>, Problem> {
-    match app.service.agreement(key, &key.program, Party::Caller).await {
+    match app.service.releases.agreement(key, &key.program, Party::Caller).await {
         Err(ServiceError::NotFound { .. }) => Ok(None),
         told => Ok(Some(told?)),
     }
@@ -45,7 +45,7 @@ pub(super) async fn told(
 pub(super) async fn show(State(app): App, f: Frame) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
-    let agreement = app.service.agreement(key, &key.program, Party::Caller).await?;
+    let agreement = app.service.releases.agreement(key, &key.program, Party::Caller).await?;
     Ok(f.show(&AgreementPage { f: &f, agreement: &agreement }))
 }
 
@@ -58,7 +58,7 @@ pub(super) async fn draft(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
     app.service.authorize(Some(key), Action::StateUse, Thing::Program(&key.program))?;
-    let told = app.service.agreement(key, &key.program, Party::Caller).await?;
+    let told = app.service.releases.agreement(key, &key.program, Party::Caller).await?;
     if !Typed::new(pairs).is("shown", &told.sha256.to_hex()) {
         return Err(mend("shown", "mend-agreement"));
     }

@@ -45,7 +45,8 @@ impl Contents {
         release: &ReleaseTold,
         after: Option<Uuid>,
     ) -> Result<Self, Problem> {
-        let mut members = app.service.release_contents(release, after, ROWS_PER_PAGE + 1).await?;
+        let mut members =
+            app.service.releases.release_contents(release, after, ROWS_PER_PAGE + 1).await?;
         let has_more = members.len() > ROWS_PER_PAGE as usize;
         members.truncate(ROWS_PER_PAGE as usize);
         let ids = Vec::from_iter(members.iter().map(|it| it.submission));
@@ -57,6 +58,7 @@ impl Contents {
             let session = attestry_http::purpose::session_method(caller.session.as_ref());
             lines = app
                 .service
+                .releases
                 .prompt_lines(&caller.key, release, after, ROWS_PER_PAGE, session)
                 .await?;
         }
@@ -101,7 +103,7 @@ impl Card {
         }
         let purposes = Purpose::ALL.iter().map(|purpose| (*purpose, 0)).collect();
         let mut card = Self { purposes, ..Self::default() };
-        let members = app.service.release_contents(release, None, CARD_MAX).await?;
+        let members = app.service.releases.release_contents(release, None, CARD_MAX).await?;
         members.into_iter().filter(|it| it.disposition.is_none()).for_each(|it| card.add(it));
         Ok(Some(card))
     }

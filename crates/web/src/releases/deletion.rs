@@ -98,8 +98,13 @@ pub(super) async fn draft(
         return Ok(to_list());
     };
     let release = &request.record.release;
-    let created =
-        app.service.release(key, &release.program, &release.version).await?.said.created_at;
+    let created = app
+        .service
+        .releases
+        .release(key, &release.program, &release.version)
+        .await?
+        .said
+        .created_at;
     match read(&typed, &request, sign::now(&app)?) {
         Ok(body) if day_of(body.purged_at) < day_of(created) => {
             ask(&app, &f, key, &request, &typed, Some(("day", "deletion-too-early"))).await
@@ -124,7 +129,7 @@ async fn was_used(
     key: &KeyRecord,
     request: &DeletionRequest,
 ) -> Result<bool, Problem> {
-    let uses = app.service.uses_of_release(key, &request.record.release).await?;
+    let uses = app.service.releases.uses_of_release(key, &request.record.release).await?;
     Ok(uses.iter().filter(|it| it.by == request.record.recipient).any(|it| {
         let named = it.said.members.named();
         named.is_empty() || named.iter().any(|id| request.submissions.contains(&id.0))
@@ -141,7 +146,7 @@ async fn open_request(
     case: &str,
     version: &str,
 ) -> Result<Option<DeletionRequest>, Problem> {
-    let requests = app.service.deletion_requests(key).await?;
+    let requests = app.service.legal.deletion_requests(key).await?;
     Ok(requests.into_iter().find(|DeletionRequest { record, .. }| {
         record.confirmed.is_none()
             && record.case.to_string() == case
@@ -158,8 +163,8 @@ async fn ask(
     fault: Option<Fault>,
 ) -> Result<Response, Problem> {
     let release = &request.record.release;
-    let release = app.service.release(key, &release.program, &release.version).await?;
-    let suspended = app.service.release_availability(&release).await?.suspended;
+    let release = app.service.releases.release(key, &release.program, &release.version).await?;
+    let suspended = app.service.releases.release_availability(&release).await?.suspended;
     let page = DeletionPage {
         f,
         url: &app.base_url,

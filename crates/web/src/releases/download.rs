@@ -21,7 +21,7 @@ pub(super) async fn zip(
 ) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let (key, session) = (&member.caller.key, session_method(member.caller.session.as_ref()));
-    let download = app.service.download_zip(key, &version, session).await?;
+    let download = app.service.releases.download_zip(key, &version, session).await?;
     // Program names and versions have no characters that need quoting.
     let disposition = format!("attachment; filename=\"{}-{version}.zip\"", key.program);
     let headers = [

@@ -113,7 +113,7 @@ async fn page(
             (
                 match run {
                     Some(name) => uses_named(app, key, name, before).await?,
-                    None => app.service.uses(key, None, before).await?,
+                    None => app.service.releases.uses(key, None, before).await?,
                 },
                 Vec::new(),
             )
@@ -137,7 +137,7 @@ async fn uses_named(
 ) -> Result<Vec<UseTold>, Problem> {
     let (model, mut found) = (name.to_lowercase(), Vec::new());
     while found.len() < USES_MAX as usize {
-        let page = app.service.uses(key, None, before).await?;
+        let page = app.service.releases.uses(key, None, before).await?;
         let Some(last) = page.last() else { break };
         before = last.index;
         found.extend(page.into_iter().filter(|it| {
@@ -158,7 +158,7 @@ async fn lineage(
     submission: Uuid,
     before: LeafIndex,
 ) -> Result<Lineage, Problem> {
-    match app.service.lineage(key, submission, before).await {
+    match app.service.releases.lineage(key, submission, before).await {
         Err(ServiceError::NotFound { .. }) => {
             Ok(Lineage { releases: Vec::new(), uses: Vec::new() })
         }
@@ -211,7 +211,7 @@ pub(super) async fn picture(
         let submission: Option<Uuid> = of.trim().parse().ok();
         let submission =
             submission.ok_or_else(|| Problem::not_found("there is no such submission"))?;
-        let found = app.service.lineage(key, submission, LeafIndex(u64::MAX)).await?;
+        let found = app.service.releases.lineage(key, submission, LeafIndex(u64::MAX)).await?;
         let name = SubmissionNames::load(&app, &f, &[submission]).await?.of(submission);
         of_submission(&f, name, &found)
     };
@@ -233,13 +233,13 @@ async fn uses_of_run(
     of_model: bool,
 ) -> Result<Vec<UseTold>, Problem> {
     let before = LeafIndex(stated.0.saturating_add(1));
-    let newest = app.service.uses(key, None, before).await?.into_iter().next();
+    let newest = app.service.releases.uses(key, None, before).await?.into_iter().next();
     let told = newest.filter(|told| told.index == stated);
     let told = told.ok_or_else(|| Problem::not_found("there is no such statement about a run"))?;
     if of_model {
         return uses_named(app, key, told.said.model.as_str(), LeafIndex(u64::MAX)).await;
     }
-    Ok(app.service.uses(key, Some(told.said.run.as_str()), LeafIndex(u64::MAX)).await?)
+    Ok(app.service.releases.uses(key, Some(told.said.run.as_str()), LeafIndex(u64::MAX)).await?)
 }
 
 fn of_submission(f: &Frame, name: String, found: &Lineage) -> Drawn {

@@ -83,27 +83,27 @@ async fn list(State(app): App, f: Frame, Query(page): Query<Before>) -> Result<R
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
     let before = LeafIndex(page.before.unwrap_or(u64::MAX));
-    let releases = app.service.releases(key, &key.program, before).await?;
+    let releases = app.service.releases.releases(key, &key.program, before).await?;
     let has_more = releases.len() == RELEASES_MAX as usize;
     let may =
         |action| app.service.authorize(Some(key), action, Thing::Program(&key.program)).is_ok();
     let is_consumer = may(Action::StateUse);
-    let requests = app.service.deletion_requests(key).await?;
+    let requests = app.service.legal.deletion_requests(key).await?;
     let open = requests.iter().filter(|it| it.record.confirmed.is_none());
     let deletions = Vec::from_iter(open.map(|it| removal::Row::of(&app, &f, it)));
-    let deliveries = app.service.deliveries(key).await?;
+    let deliveries = app.service.releases.deliveries(key).await?;
     let unsigned = deliveries.iter().filter(|it| is_consumer && it.receipt.is_none());
     let mut receipts = Vec::new();
     for Delivery { release, .. } in unsigned {
         // A receipt needs at least one member that verifies.
-        if app.service.has_usable_member(release).await? {
+        if app.service.releases.has_usable_member(release).await? {
             receipts.push(release.version.clone());
         }
     }
     let mut suspended = BTreeSet::new();
     if !deliveries.is_empty() && may(Action::ReadWithdrawals) {
         let end = LeafIndex(app.service.log().head().size.0);
-        let (mut found, _) = app.service.newest_dispositions(key, end).await?;
+        let (mut found, _) = app.service.releases.newest_dispositions(key, end).await?;
         for (entry, _) in &mut found {
             entry
                 .releases

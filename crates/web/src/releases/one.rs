@@ -106,7 +106,7 @@ pub(super) async fn show(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
     let program = &key.program;
-    let release = app.service.release(key, program, &version).await?;
+    let release = app.service.releases.release(key, program, &version).await?;
     let ReleaseTold { record, said } = &release;
     let may = |action| app.service.authorize(Some(key), action, Thing::Program(program)).is_ok();
     let from = LeafIndex(page.from.unwrap_or(record.index.0));
@@ -114,14 +114,14 @@ pub(super) async fn show(
     // Only a submission's newest status says what to do with it; that may be past this page, or clear it again.
     let (mut seen, mut taken_back) = (HashSet::new(), Vec::new());
     for (it, _) in found.into_iter().rev().filter(|(it, _)| seen.insert(it.said.subject.0)) {
-        let now = app.service.restriction(it.said.subject.0, record).await?;
+        let now = app.service.releases.restriction(it.said.subject.0, record).await?;
         taken_back.extend(now.map(|now| (it, now)));
     }
     let ids: Vec<Uuid> = taken_back.iter().map(|(it, _)| it.said.subject.0).collect();
     let names = SubmissionNames::load(&app, &f, &ids).await?;
     let is_lost = app.service.is_release_lost(record.id).await?;
-    let files = app.service.size_of_release(&release).await?.filter(|_| !is_lost);
-    let deliveries = app.service.deliveries(key).await?;
+    let files = app.service.releases.size_of_release(&release).await?.filter(|_| !is_lost);
+    let deliveries = app.service.releases.deliveries(key).await?;
     let delivery = deliveries.iter().find(|it| it.release.id == record.id);
     Ok(f.show(&ReleasePage {
         f: &f,
@@ -162,7 +162,7 @@ async fn taken_back(
 ) -> Result<(Vec<Disposed>, Option<LeafIndex>), Problem> {
     let (end, mut found) = (app.service.log().head().size.0, Vec::new());
     for _ in 0..FEED_PAGES_MAX {
-        let (page, next) = app.service.dispositions(key, from).await?;
+        let (page, next) = app.service.releases.dispositions(key, from).await?;
         let is_of = |(it, _): &Disposed| it.releases.iter().any(|known| known.id == release.id);
         found.extend(page.into_iter().filter(is_of));
         from = next;

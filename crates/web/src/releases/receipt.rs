@@ -44,7 +44,8 @@ pub(super) async fn draft(
         as_of: number("as-of")?,
         verifier: sign::tool()?,
     };
-    let is_outdated = body.members > app.service.release_availability(&release).await?.usable;
+    let is_outdated =
+        body.members > app.service.releases.release_availability(&release).await?.usable;
     let (payload, next) = (official(&app, key, body).await?, format!("/releases/{version}"));
     let warning = is_outdated.then(|| f.say("receipt-outdated"));
     sign::ask_with_warning(&app, &f, &[payload], (&next, "/verify"), warning).await

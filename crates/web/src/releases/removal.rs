@@ -92,7 +92,7 @@ pub(super) async fn list(
 ) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let mut rows = Vec::new();
-    for request in app.service.deletion_requests(&member.caller.key).await? {
+    for request in app.service.legal.deletion_requests(&member.caller.key).await? {
         rows.push(Row::named(&app, &f, &request).await?);
     }
     Ok(f.show(&RemovalsPage { f: &f, rows, closed }))
@@ -105,6 +105,6 @@ pub(super) async fn acknowledge(
     act: Act,
 ) -> Result<Response, Problem> {
     let case = case.parse().map_err(|_| Problem::not_found("there is no such case"))?;
-    app.service.acknowledge_removal(&act.key, case).await?;
+    app.service.legal.acknowledge_removal(&act.key, case).await?;
     Ok(Redirect::to("/removals").into_response())
 }

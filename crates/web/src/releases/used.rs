@@ -93,7 +93,7 @@ pub(super) async fn runs_of(
     key: &KeyRecord,
     release: &ReleaseRecord,
 ) -> Result<Vec<Run>, Problem> {
-    let uses = app.service.uses_of_release(key, release).await?;
+    let uses = app.service.releases.uses_of_release(key, release).await?;
     named_runs(app, f, key, &uses).await
 }
 
@@ -105,11 +105,15 @@ pub(super) async fn named_runs(
     uses: &[UseTold],
 ) -> Result<Vec<Run>, Problem> {
     let mut runs = Vec::from_iter(uses.iter().map(|told| Run::of(f, key, told)));
-    let people =
-        match app.service.names_of(key, runs.iter().filter_map(|run| run.by).collect()).await {
-            Err(ServiceError::Forbidden { .. }) => BTreeMap::new(),
-            names => names?,
-        };
+    let people = match app
+        .service
+        .identity
+        .names_of(key, runs.iter().filter_map(|run| run.by).collect())
+        .await
+    {
+        Err(ServiceError::Forbidden { .. }) => BTreeMap::new(),
+        names => names?,
+    };
     let ids = Vec::from_iter(runs.iter().flat_map(|run| &run.only).map(|(id, _)| *id));
     let names = SubmissionNames::load(app, f, &ids).await?;
     for run in &mut runs {
@@ -185,7 +189,7 @@ async fn ask_to_sign(
     report: Use,
 ) -> Result<Response, Problem> {
     let (mut exceptions, mut warnings) = (Vec::new(), Vec::new());
-    for (clause, text) in app.service.use_exceptions(&release.record, &report).await? {
+    for (clause, text) in app.service.releases.use_exceptions(&release.record, &report).await? {
         exceptions.push((clause.to_owned(), office::read(clause, &text)?));
         warnings.push(f.say(if clause == "purpose" {
             "use-other-purpose"
@@ -197,7 +201,7 @@ async fn ask_to_sign(
         warnings.push(f.say("use-exception"));
     }
     if report.members == UsedMembers::All
-        && app.service.release_availability(release).await?.usable < release.said.count
+        && app.service.releases.release_availability(release).await?.usable < release.said.count
     {
         warnings.push(f.say("use-partly-restricted"));
     }
@@ -224,7 +228,7 @@ pub(super) async fn to_be_used(
     key: &KeyRecord,
     version: &str,
 ) -> Result<ReleaseTold, Problem> {
-    let release = app.service.release(key, &key.program, version).await?;
+    let release = app.service.releases.release(key, &key.program, version).await?;
     app.service.authorize(Some(key), Action::StateUse, Thing::Program(&key.program))?;
     Ok(release)
 }

@@ -61,7 +61,7 @@ pub(super) async fn list(
     let key = &member.caller.key;
     let end = app.service.log().head().size.0;
     let before = LeafIndex(page.before.unwrap_or(end));
-    let (found, older) = app.service.newest_dispositions(key, before).await?;
+    let (found, older) = app.service.releases.newest_dispositions(key, before).await?;
     let found = in_force(&app, found).await?;
     let ids = Vec::from_iter(found.iter().map(|(it, _)| it.said.subject.0));
     let names = SubmissionNames::load(&app, &f, &ids).await?;
@@ -85,7 +85,8 @@ pub(super) async fn in_force(
         let mut groups = BTreeMap::<_, Vec<_>>::new();
         for release in releases {
             if seen.insert((said.subject.0, release.id))
-                && let Some(now) = app.service.restriction(said.subject.0, &release).await?
+                && let Some(now) =
+                    app.service.releases.restriction(said.subject.0, &release).await?
                 && [disposition.into(), Restriction::Superseded].contains(&now)
             {
                 groups.entry(now).or_default().push(release);

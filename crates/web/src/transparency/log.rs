@@ -161,7 +161,7 @@ pub(crate) async fn entry(
     if index >= app.service.log().head().size.0 {
         return Err(missing());
     }
-    let entry = app.service.entry(LeafIndex(index)).await?;
+    let entry = app.service.kernel.entry(LeafIndex(index)).await?;
     let ledger = app.service.ledger();
     let times = ledger.committed_at(&[entry.index]).await.map_err(ServiceError::from)?;
     let logged_at = times.first().copied().flatten().unwrap_or(0).div_euclid(1000);
@@ -206,7 +206,7 @@ async fn says(
     app: &AppState,
     statement: &SignedStatement,
 ) -> Result<Vec<(&'static str, String)>, Problem> {
-    let bytes = app.service.public_payload(statement.payload_digest()).await?;
+    let bytes = app.service.kernel.public_payload(statement.payload_digest()).await?;
     let payload = Payload::parse(&bytes, false).map_err(ServiceError::from)?;
     Ok(payload.summary())
 }

@@ -94,7 +94,7 @@ pub async fn ailment(app: &AppState) -> Option<&'static str> {
 
 /// A database that fails has a word of its own.
 async fn is_contradicted(app: &AppState) -> bool {
-    app.service.is_contradicted().await.unwrap_or_else(|error| {
+    app.service.transparency.is_contradicted().await.unwrap_or_else(|error| {
         tracing::warn!(%error, "could not check whether a witness contradicts the log");
         false
     })

@@ -100,8 +100,11 @@ async fn pack(
 ) -> Result<Response, Problem> {
     let (id, request) = (submission_id(&id)?, query.request()?);
     let stated = purpose.stated(&caller)?;
-    let pack =
-        app.service.audit_pack_in(format.version()?, &caller.key, id, request, &stated).await?;
+    let pack = app
+        .service
+        .audit
+        .audit_pack_in(format.version()?, &caller.key, id, request, &stated)
+        .await?;
     let name = format!("pack-{id}-{}.zip", pack.dossier().size());
     archive(&name, Body::from_stream(std::sync::Arc::clone(&app.service).send_pack(pack)))
 }
@@ -150,6 +153,7 @@ async fn combined_pack(
     let pack = match scope {
         PackScope::Case(case) if has_matter => {
             service
+                .audit
                 .response_package(
                     caller,
                     case,
@@ -158,7 +162,7 @@ async fn combined_pack(
                 )
                 .await?
         }
-        scope => service.combined_pack_in(format, caller, scope, request, &stated).await?,
+        scope => service.audit.combined_pack_in(format, caller, scope, request, &stated).await?,
     };
     let (name, count) = (pack.file_name(), pack.submissions());
     let mut response = archive(&name, Body::from_stream(service.send_combined_pack(pack)))?;

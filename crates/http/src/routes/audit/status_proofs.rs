@@ -38,7 +38,7 @@ async fn prove(
 ) -> Result<Response, Problem> {
     may_read_entries(&app, request).await?;
     let id = submission_id(&id)?;
-    Ok(status_proof_download(id, app.service.status_proof(id).await?))
+    Ok(status_proof_download(id, app.service.audit.status_proof(id).await?))
 }
 
 /// A status proof as a file to save.

@@ -50,7 +50,7 @@ async fn flags(
     caller: Caller,
 ) -> Result<Json<FlagsInfo>, Problem> {
     let (id, stated) = (submission_id(&id)?, purpose.stated(&caller)?);
-    Ok(Json(app.service.open_obstacles(&caller.key, id, &stated).await?.into()))
+    Ok(Json(app.service.clearance.open_obstacles(&caller.key, id, &stated).await?.into()))
 }
 
 /// Check, before signing, which of these files were erased in a takedown and would be rejected.
@@ -71,14 +71,15 @@ async fn banned(
     body: SignedBody,
 ) -> Result<Json<BannedAnswer>, Problem> {
     let id = submission_id(&id)?;
-    app.service.writable_submission(&body.key, Action::Upload, id).await?;
+    app.service.intake.writable_submission(&body.key, Action::Upload, id).await?;
     let BannedQuestion { sha256, common } = json_body(&body.bytes)?;
     if sha256.len() + common.len() > FILES_ASKED_MAX {
         return Err(Problem::malformed(format!("query at most {FILES_ASKED_MAX} files at a time")));
     }
     let asked = sha256.iter().map(|it| (it, false)).chain(common.iter().map(|it| (it, true)));
     let asked = asked.map(|(hex, is_common)| Ok((digest(hex)?, is_common)));
-    let banned = app.service.banned_from(id, &asked.collect::<Result<Vec<_>, Problem>>()?).await?;
+    let banned =
+        app.service.intake.banned_from(id, &asked.collect::<Result<Vec<_>, Problem>>()?).await?;
     Ok(Json(BannedAnswer { banned: banned.into_iter().map(Hash::to_hex).collect() }))
 }
 
@@ -97,6 +98,6 @@ async fn banned(
 async fn lift(State(app): App, body: SignedBody) -> Result<(StatusCode, Json<Lifted>), Problem> {
     let LiftRequest { sha256, reason } = json_body(&body.bytes)?;
     let (sha256, session) = (digest(&sha256)?, session_method(body.session.as_ref()));
-    app.service.lift_ban(&body.key, sha256, (&reason, session)).await?;
+    app.service.legal.lift_ban(&body.key, sha256, (&reason, session)).await?;
     Ok((StatusCode::CREATED, Json(Lifted { lifted: sha256.to_hex() })))
 }

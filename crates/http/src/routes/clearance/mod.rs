@@ -53,6 +53,6 @@ async fn clear(
             Problem::malformed("the purpose must be one of: training, evaluation, redistribution")
         })?),
     };
-    let decided = app.service.clear(&body.key, id, purposes).await?;
+    let decided = app.service.clearance.clear(&body.key, id, purposes).await?;
     Ok((StatusCode::CREATED, Json(decided.into_iter().map(ClearAnswer::from).collect())))
 }

@@ -45,7 +45,8 @@ async fn invite_batch(State(app): App, body: SignedBody) -> Result<Json<BatchAns
         BatchMode::Preview => Mode::Preview,
         BatchMode::Resend => Mode::Resend,
     };
-    let outcomes = app.service.invite_all(&body.key, &program, &roles, &invitees, mode).await?;
+    let outcomes =
+        app.service.notifications.invite_all(&body.key, &program, &roles, &invitees, mode).await?;
     let mut results = Vec::with_capacity(outcomes.len());
     for outcome in outcomes {
         results.push(result_of(&app, outcome).await?);

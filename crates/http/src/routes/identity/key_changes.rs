@@ -120,7 +120,8 @@ async fn rotate(
         )
     };
     let signatures = request.consent.map(consent).transpose()?.map(|outgoing| [outgoing, incoming]);
-    let (record, logged) = app.service.rotate_signed(&caller.key, key, reason, signatures).await?;
+    let (record, logged) =
+        app.service.identity.rotate_signed(&caller.key, key, reason, signatures).await?;
     let answer = EnrollAnswer { key: KeyInfo::from(&record), registered: Registered::new(&logged) };
     Ok((StatusCode::CREATED, Json(answer)))
 }
@@ -149,9 +150,9 @@ async fn replace(
     let asked: ReplaceRequest = json_body(&bytes)?;
     let key = public_key(&asked.public_key)?;
     // Before the token, which is written down: strangers make nobody write.
-    app.service.require_approved(lost, key.thumbprint()).await?;
+    app.service.identity.require_approved(lost, key.thumbprint()).await?;
     let proven = Possession::verify(&app, &parts, key, bytes).await?;
-    let (record, logged) = app.service.replace_lost(lost, proven.key).await?;
+    let (record, logged) = app.service.identity.replace_lost(lost, proven.key).await?;
     let answer = EnrollAnswer { key: KeyInfo::from(&record), registered: Registered::new(&logged) };
     Ok((StatusCode::CREATED, Json(answer)))
 }

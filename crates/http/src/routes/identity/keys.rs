@@ -92,13 +92,13 @@ pub async fn create_invitation(
 ) -> Result<InvitationCreated, Problem> {
     let roles = parse_roles(request.roles.iter().map(String::as_str))?;
     let mut invited = match request.person {
-        None => app.service.invite(by, roles, &request.program, None).await?,
+        None => app.service.identity.invite(by, roles, &request.program, None).await?,
         Some(PersonRequest { name, email }) => {
             let profile = PersonProfile { name, email };
-            app.service.invite_person(by, roles, &request.program, &profile).await?
+            app.service.identity.invite_person(by, roles, &request.program, &profile).await?
         }
     };
-    let emailed = app.service.deliver_invitation(&mut invited).await?;
+    let emailed = app.service.notifications.deliver_invitation(&mut invited).await?;
     created(app, invited, emailed).await
 }
 
@@ -107,8 +107,8 @@ pub(super) async fn created(
     invited: Invited,
     emailed: bool,
 ) -> Result<InvitationCreated, Problem> {
-    let awaits_approval =
-        invited.code.is_empty() && app.service.awaits_approval(&invited.invitation).await?;
+    let awaits_approval = invited.code.is_empty()
+        && app.service.notifications.awaits_approval(&invited.invitation).await?;
     let mut created = InvitationCreated::new(answer_of(app, invited), emailed && !awaits_approval);
     created.awaits_approval = awaits_approval;
     Ok(created)
@@ -160,7 +160,7 @@ async fn invitations(
     caller: Caller,
 ) -> Result<Json<Vec<InvitationInfo>>, Problem> {
     let after = page.after.as_deref().map(digest).transpose()?;
-    let open = app.service.invitations(&caller.key, after, INVITATIONS_MAX).await?;
+    let open = app.service.identity.invitations(&caller.key, after, INVITATIONS_MAX).await?;
     Ok(Json(open.iter().map(InvitationInfo::from).collect()))
 }
 
@@ -181,7 +181,7 @@ async fn cancel_invitation(
     Path(id): Path<String>,
     caller: Caller,
 ) -> Result<StatusCode, Problem> {
-    app.service.cancel_invitation(&caller.key, digest(&id)?).await?;
+    app.service.identity.cancel_invitation(&caller.key, digest(&id)?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -215,9 +215,9 @@ async fn enroll(
         key.map_err(|_| Problem::malformed("public_key must be 32 bytes in unpadded base64url"))?;
     let key = PublicKey::from_bytes(&key).map_err(ServiceError::from)?;
     // Before the token: it is written down, and whoever has no invitation makes nobody write.
-    app.service.require_invitation(&asked.code).await?;
+    app.service.identity.require_invitation(&asked.code).await?;
     let proven = Possession::verify(&app, &parts, key, bytes).await?;
-    let (record, logged) = app.service.enroll(&asked.code, proven.key).await?;
+    let (record, logged) = app.service.identity.enroll(&asked.code, proven.key).await?;
     app.service.renew_dual_control(&record).await;
     let answer = EnrollAnswer { key: KeyInfo::from(&record), registered: Registered::new(&logged) };
     Ok((StatusCode::CREATED, Json(answer)))

@@ -89,10 +89,10 @@ async fn enroll(
     request: Request,
 ) -> Result<(StatusCode, Json<EnrollAnswer>), Problem> {
     let new = NewKey::read(request).await?;
-    app.service.require_invitation(&new.code).await?;
+    app.service.identity.require_invitation(&new.code).await?;
     new.verify(&app).await?;
     let (record, logged) =
-        app.service.enroll_wrapped(&new.code, new.key, new.wrapped.as_ref()).await?;
+        app.service.identity.enroll_wrapped(&new.code, new.key, new.wrapped.as_ref()).await?;
     app.service.renew_dual_control(&record).await;
     let answer = EnrollAnswer { key: KeyInfo::from(&record), registered: Registered::new(&logged) };
     Ok((StatusCode::CREATED, Json(answer)))
@@ -126,9 +126,13 @@ async fn recover(
     request: Request,
 ) -> Result<(StatusCode, Json<RecoveryAnswer>), Problem> {
     let new = NewKey::read(request).await?;
-    app.service.account_link(&new.code).await?;
+    app.service.identity.account_link(&new.code).await?;
     new.verify(&app).await?;
-    let recorded = app.service.request_recovery(&new.code, new.key, new.wrapped.as_ref()).await?;
+    let recorded = app
+        .service
+        .notifications
+        .request_recovery(&new.code, new.key, new.wrapped.as_ref())
+        .await?;
     let answer = RecoveryAnswer {
         lost: recorded.lost.to_string(),
         replacement: recorded.replacement.thumbprint().to_string(),
@@ -161,8 +165,11 @@ async fn set_up(
         return Err(ServiceError::Unauthenticated { reason }.into());
     };
     new.verify(&app).await?;
-    let (record, logged) =
-        app.service.replace_placeholder(&caller.key, new.key, new.wrapped.as_ref()).await?;
+    let (record, logged) = app
+        .service
+        .identity
+        .replace_placeholder(&caller.key, new.key, new.wrapped.as_ref())
+        .await?;
     let answer = EnrollAnswer { key: KeyInfo::from(&record), registered: Registered::new(&logged) };
     Ok((StatusCode::CREATED, Json(answer)))
 }

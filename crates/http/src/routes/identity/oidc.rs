@@ -101,7 +101,7 @@ async fn known(app: &AppState, parts: &Parts) -> Option<Uuid> {
     cookie(&parts.headers, SESSION_COOKIE)?;
     let caller = Caller::of(app, parts).await.ok()?;
     caller.session.filter(|session| session.method == SessionMethod::Key)?;
-    app.service.holder_of(&caller.key).await.ok()?
+    app.service.identity.holder_of(&caller.key).await.ok()?
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -160,10 +160,11 @@ async fn callback(State(app): App, _: SignsIn, request: Request) -> Result<Respo
     let granted = oidc.settings().granted(&groups);
     let program = wish.program.as_deref();
     let claimed = (&identity, unverified.as_deref());
-    let signed_in = app.service.sign_in_claiming(claimed, &granted, program, wish.person).await?;
+    let signed_in =
+        app.service.identity.sign_in_claiming(claimed, &granted, program, wish.person).await?;
     let signed_in = match signed_in {
         SignedIn::Invited(invited) if reads_first(&app, &parts.headers, &invited) => {
-            SignedIn::Session(app.service.sign_in_without_key(&invited.code).await?)
+            SignedIn::Session(app.service.identity.sign_in_without_key(&invited.code).await?)
         }
         other => other,
     };

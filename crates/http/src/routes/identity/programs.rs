@@ -78,7 +78,7 @@ async fn open(
         retention_days: request.retention_days,
         profile: said.then_some(&profile),
     };
-    let program = app.service.open_program(&body.key, new).await?;
+    let program = app.service.identity.open_program(&body.key, new).await?;
     Ok((StatusCode::CREATED, Json(ProgramInfo::new(program, said.then_some(profile)))))
 }
 
@@ -103,7 +103,7 @@ async fn list(
     Query(page): Query<After>,
     caller: Caller,
 ) -> Result<Json<Vec<ProgramInfo>>, Problem> {
-    let programs = app.service.programs(&caller.key, &page.after, PROGRAMS_MAX).await?;
+    let programs = app.service.identity.programs(&caller.key, &page.after, PROGRAMS_MAX).await?;
     let programs = programs.into_iter().map(|(record, profile)| ProgramInfo::new(record, profile));
     Ok(Json(programs.collect()))
 }
@@ -125,7 +125,7 @@ async fn originals(
     Path(name): Path<String>,
     caller: Caller,
 ) -> Result<Json<OriginalsSetting>, Problem> {
-    let allowed = app.service.originals_setting(&caller.key, &name).await?;
+    let allowed = app.service.identity.originals_setting(&caller.key, &name).await?;
     Ok(Json(OriginalsSetting { allowed }))
 }
 
@@ -148,7 +148,7 @@ async fn set_originals(
     body: SignedBody,
 ) -> Result<Json<OriginalsSetting>, Problem> {
     let setting: OriginalsSetting = json_body(&body.bytes)?;
-    app.service.set_allows_originals(&body.key, &name, setting.allowed).await?;
+    app.service.identity.set_allows_originals(&body.key, &name, setting.allowed).await?;
     Ok(Json(setting))
 }
 
@@ -177,7 +177,7 @@ async fn members(
     caller: Caller,
 ) -> Result<Json<Vec<MemberInfo>>, Problem> {
     let from = LeafIndex(page.from);
-    let members = app.service.members(&caller.key, &name, from, MEMBERS_MAX).await?;
+    let members = app.service.identity.members(&caller.key, &name, from, MEMBERS_MAX).await?;
     let members = members.into_iter().map(|(key, profile)| {
         let (name, email) = profile.map_or((None, None), |it| (Some(it.name), Some(it.email)));
         let person = key.person.map(|id| id.to_string());
@@ -205,7 +205,7 @@ async fn forget(
     Path(thumbprint): Path<String>,
     caller: Caller,
 ) -> Result<StatusCode, Problem> {
-    app.service.forget_member(&caller.key, parse_thumbprint(&thumbprint)?).await?;
+    app.service.legal.forget_member(&caller.key, parse_thumbprint(&thumbprint)?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -237,13 +237,13 @@ async fn work(
     caller: Caller,
 ) -> Result<Json<Vec<SubmissionInfo>>, Problem> {
     let (key, before) = (&caller.key, LeafIndex(page.before.unwrap_or(u64::MAX)));
-    let listed = |filter| app.service.work_list(key, &name, filter, before, WORK_MAX);
+    let listed = |filter| app.service.kernel.work_list(key, &name, filter, before, WORK_MAX);
     let records = match page.show.as_deref().unwrap_or("all") {
         "all" => listed(WorkFilter::All),
         "waiting" => listed(WorkFilter::Waiting),
         "sent-back" => listed(WorkFilter::SentBack),
         "cleared" => listed(WorkFilter::Cleared),
-        "second-review" => app.service.due_second_review(key, &name, before, WORK_MAX),
+        "second-review" => app.service.clearance.due_second_review(key, &name, before, WORK_MAX),
         _ => {
             return Err(Problem::malformed(
                 "`show` must be one of: all, waiting, sent-back, cleared, second-review",

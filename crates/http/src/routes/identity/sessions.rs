@@ -50,7 +50,8 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
 async fn challenge(State(app): App, _: SignsIn, request: Request) -> Result<Response, Problem> {
     let bytes = read_body(request.into_body(), BODY_BYTES_MAX).await?;
     let asked: ChallengeRequest = json_body(&bytes)?;
-    let challenge = app.service.issue_challenge(parse_thumbprint(&asked.thumbprint)?).await?;
+    let challenge =
+        app.service.identity.issue_challenge(parse_thumbprint(&asked.thumbprint)?).await?;
     let answer = ChallengeAnswer { nonce: challenge.nonce, expires_at: challenge.expires_at };
     Ok((StatusCode::CREATED, [NO_STORE], Json(answer)).into_response())
 }
@@ -69,7 +70,7 @@ async fn begin(State(app): App, _: SignsIn, request: Request) -> Result<Response
     let bytes = read_body(body, BODY_BYTES_MAX).await?;
     let key = answer_challenge(&app, &parts, &bytes).await?;
     let OpenedSession { secret, record } =
-        app.service.open_session(&key, SessionMethod::Key).await?;
+        app.service.identity.open_session(&key, SessionMethod::Key).await?;
     let headers = [NO_STORE, (header::SET_COOKIE, session_cookie(&secret)?)];
     Ok((StatusCode::CREATED, headers, Json(SessionAnswer::new(&record, &secret))).into_response())
 }
@@ -99,7 +100,7 @@ async fn list(
         Some(text) => parse_thumbprint(text)?,
         None => caller.key.key.thumbprint(),
     };
-    let sessions = app.service.sessions_of(&caller.key, key).await?;
+    let sessions = app.service.identity.sessions_of(&caller.key, key).await?;
     Ok(Json(sessions.iter().map(SessionInfo::from).collect()))
 }
 
@@ -135,7 +136,7 @@ async fn current(State(app): App, request: Request) -> Result<Response, Problem>
 )]
 async fn end_current(State(app): App, caller: Caller) -> Result<Response, Problem> {
     let session = caller.session.ok_or_else(no_session)?;
-    app.service.end_session(&caller.key, session.id).await?;
+    app.service.identity.end_session(&caller.key, session.id).await?;
     let headers = [NO_STORE, (header::SET_COOKIE, no_session_cookie()?)];
     Ok((StatusCode::NO_CONTENT, headers).into_response())
 }
@@ -157,6 +158,6 @@ fn no_session() -> Problem {
     security(("request-token" = []), ("session" = []))
 )]
 async fn end(State(app): App, Path(id): Path<Uuid>, caller: Caller) -> Result<StatusCode, Problem> {
-    app.service.end_session(&caller.key, id).await?;
+    app.service.identity.end_session(&caller.key, id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

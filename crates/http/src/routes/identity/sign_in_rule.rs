@@ -37,7 +37,7 @@ async fn show(
     Path(name): Path<String>,
     caller: Caller,
 ) -> Result<Json<SignInStatus>, Problem> {
-    Ok(Json(app.service.sign_in_status(&caller.key, &name).await?))
+    Ok(Json(app.service.identity.sign_in_status(&caller.key, &name).await?))
 }
 
 /// Require staff to have signed in recently through the identity provider, or stop requiring it (administrators).
@@ -59,6 +59,6 @@ async fn set(
     body: SignedBody,
 ) -> Result<Json<SignInStatus>, Problem> {
     let rule: SignInRule = json_body(&body.bytes)?;
-    app.service.require_sign_in(&body.key, &name, rule.within_hours).await?;
-    Ok(Json(app.service.sign_in_status(&body.key, &name).await?))
+    app.service.identity.require_sign_in(&body.key, &name, rule.within_hours).await?;
+    Ok(Json(app.service.identity.sign_in_status(&body.key, &name).await?))
 }

@@ -134,7 +134,7 @@ async fn add(State(app): App, body: SignedBody) -> Result<Response, Problem> {
     require_token(body.session.as_ref())?;
     let request: WrappedKeyRequest = json_body(&body.bytes)?;
     let wrapped = request.parse()?;
-    let stored = app.service.add_wrapped_key(&body.key, &wrapped).await?;
+    let stored = app.service.identity.add_wrapped_key(&body.key, &wrapped).await?;
     Ok((StatusCode::CREATED, [NO_STORE], Json(WrappedKeyInfo::from(stored))).into_response())
 }
 
@@ -148,7 +148,7 @@ async fn add(State(app): App, body: SignedBody) -> Result<Response, Problem> {
     security(("request-token" = []), ("session" = []))
 )]
 async fn list(State(app): App, caller: Caller) -> Result<Response, Problem> {
-    let stored = app.service.wrapped_keys(&caller.key).await?;
+    let stored = app.service.identity.wrapped_keys(&caller.key).await?;
     let listed: Vec<WrappedKeyInfo> = stored.into_iter().map(WrappedKeyInfo::from).collect();
     Ok(([NO_STORE], Json(listed)).into_response())
 }
@@ -170,7 +170,7 @@ async fn remove(
     caller: Caller,
 ) -> Result<StatusCode, Problem> {
     require_token(caller.session.as_ref())?;
-    app.service.remove_wrapped_key(&caller.key, digest(&id)?).await?;
+    app.service.identity.remove_wrapped_key(&caller.key, digest(&id)?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -203,7 +203,7 @@ struct PasskeyChallenge {
     responses((status = 201, body = PasskeyChallenge, description = "A new challenge"))
 )]
 async fn challenge(State(app): App, _: SignsIn) -> Result<Response, Problem> {
-    let challenge = app.service.passkey_challenge(&relying_party(&app.base_url)?).await?;
+    let challenge = app.service.identity.passkey_challenge(&relying_party(&app.base_url)?).await?;
     Ok((StatusCode::CREATED, [NO_STORE], Json(PasskeyChallenge { challenge })).into_response())
 }
 
@@ -296,9 +296,9 @@ async fn look_up(State(app): App, _: SignsIn, body: Bytes) -> Result<Response, P
             let party = relying_party(&app.base_url)?;
             let assertion = request.assertion.map(PasskeyAssertion::parse).transpose()?;
             let assertion = assertion.as_ref().map(|assertion| (&party, assertion));
-            app.service.keys_for_passkey(secret(&text)?, assertion).await?
+            app.service.identity.keys_for_passkey(secret(&text)?, assertion).await?
         }
-        (None, Some(code)) => app.service.keys_for_link(&code).await?,
+        (None, Some(code)) => app.service.identity.keys_for_link(&code).await?,
         _ => return Err(Problem::malformed("give either passkey_secret or code")),
     };
     let found = WrappedKeyFound {
@@ -345,7 +345,7 @@ async fn send_link(
         return Err(Problem::malformed("enter an e-mail address, such as name@example.com"));
     }
     let earliest = tokio::time::Instant::now() + LINK_REQUEST_MIN;
-    app.service.send_account_links(email).await?;
+    app.service.notifications.send_account_links(email).await?;
     tokio::time::sleep_until(earliest).await;
     Ok(StatusCode::ACCEPTED)
 }

@@ -47,8 +47,8 @@ async fn search(
 ) -> Result<Response, Problem> {
     let id = submission_id(&id)?;
     require_content_type(&headers, FILE_SEQUENCE)?;
-    app.service.writable_submission(&caller.key, Action::Upload, id).await?;
-    app.service.require_originals_allowed(&caller.key.program).await?;
+    app.service.intake.writable_submission(&caller.key, Action::Upload, id).await?;
+    app.service.identity.require_originals_allowed(&caller.key.program).await?;
     // Before anything is read: files that wait for a turn would take the room of other requests.
     let turn = turn_for(&app, &caller, &headers).await?;
     let wants_names = query.is_some_and(|query| query.split('&').any(|pair| pair == "names=true"));
@@ -57,9 +57,9 @@ async fn search(
         require_digest(caller.body, &bytes)?;
         let files = named_files(bytes)?;
         if !wants_names {
-            return Ok(app.service.search_beforehand(turn, files).await?);
+            return Ok(app.service.intake.search_beforehand(turn, files).await?);
         }
-        let (report, names) = app.service.scan_with_names(turn, files).await?;
+        let (report, names) = app.service.intake.scan_with_names(turn, files).await?;
         let names = serde_json::json!(names);
         Ok::<_, Problem>([report, format!("\n{names}\n").into_bytes()].concat())
     };
@@ -86,8 +86,8 @@ pub async fn turn_for(
 ) -> Result<Turn, Problem> {
     let bytes =
         headers.get(header::CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse().ok());
-    let holder = app.service.quota_holder(&caller.key).await?;
-    app.service.scan_turn_of(holder, bytes).await.map_err(busy)
+    let holder = app.service.identity.quota_holder(&caller.key).await?;
+    app.service.intake.scan_turn_of(holder, bytes).await.map_err(busy)
 }
 
 /// The refusal of a scan that got no turn.

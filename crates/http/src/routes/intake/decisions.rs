@@ -44,7 +44,7 @@ async fn show(
     caller: Caller,
 ) -> Result<Json<DecisionsInfo>, Problem> {
     let (id, stated) = (submission_id(&id)?, purpose.stated(&caller)?);
-    Ok(Json(app.service.open_decisions(&caller.key, id, &stated).await?))
+    Ok(Json(app.service.intake.open_decisions(&caller.key, id, &stated).await?))
 }
 
 /// Send the decisions about stored files. They count from the next redaction check on.
@@ -66,7 +66,7 @@ async fn record(
     body: SignedBody,
 ) -> Result<StatusCode, Problem> {
     let request: DecisionsRequest = json_body(&body.bytes)?;
-    app.service.record_decisions(&body.key, submission_id(&id)?, request.files).await?;
+    app.service.intake.record_decisions(&body.key, submission_id(&id)?, request.files).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -88,7 +88,7 @@ async fn setting(
     caller: Caller,
 ) -> Result<Json<DecisionsSetting>, Problem> {
     Ok(Json(DecisionsSetting {
-        required: app.service.decisions_setting(&caller.key, &name).await?,
+        required: app.service.identity.decisions_setting(&caller.key, &name).await?,
     }))
 }
 
@@ -111,6 +111,6 @@ async fn set_setting(
     body: SignedBody,
 ) -> Result<Json<DecisionsSetting>, Problem> {
     let setting: DecisionsSetting = json_body(&body.bytes)?;
-    app.service.set_requires_decisions(&body.key, &name, setting.required).await?;
+    app.service.identity.set_requires_decisions(&body.key, &name, setting.required).await?;
     Ok(Json(setting))
 }

@@ -102,7 +102,7 @@ async fn missing(
     body: SignedBody,
 ) -> Result<Json<FilesMissing>, Problem> {
     let id = submission_id(&id)?;
-    app.service.writable_submission(&body.key, Action::Upload, id).await?;
+    app.service.intake.writable_submission(&body.key, Action::Upload, id).await?;
     let question: FilesQuestion = json_body(&body.bytes)?;
     if question.sha256.len() > DIGESTS_MAX {
         return Err(Problem::malformed(format!("query at most {DIGESTS_MAX} files at a time")));
@@ -127,7 +127,7 @@ async fn upload_state(
     caller: Caller,
 ) -> Result<Response, Problem> {
     let (id, sha256) = file_path(path)?;
-    app.service.writable_submission(&caller.key, Action::Upload, id).await?;
+    app.service.intake.writable_submission(&caller.key, Action::Upload, id).await?;
     let state = app.service.vault().upload_state(id, sha256).await?;
     let state = state.ok_or_else(|| Problem::not_found("no upload of this file is in progress"))?;
     Ok((StatusCode::NO_CONTENT, state_headers(state)).into_response())
@@ -202,13 +202,13 @@ async fn receive(
     let vault = app.service.vault();
     if let Some(size) = sending.size {
         // Before the draft is opened, so that a refused file takes none of the sender's drafts.
-        app.service.writable_submission(&caller.key, Action::Upload, id).await?;
+        app.service.intake.writable_submission(&caller.key, Action::Upload, id).await?;
         if !matches!(vault.upload_state(id, sha256).await, Ok(Some(_))) {
-            app.service.admit_bytes(&caller.key, size).await?;
+            app.service.identity.admit_bytes(&caller.key, size).await?;
         }
     }
-    app.service.prepare_submission(&caller.key, Action::Upload, id).await?;
-    app.service.refuse_erased_here(id, &[sha256]).await?;
+    app.service.intake.prepare_submission(&caller.key, Action::Upload, id).await?;
+    app.service.legal.refuse_erased_here(id, &[sha256]).await?;
     let mut state = match sending.size {
         Some(size) => vault.begin_upload(id, sha256, size).await?,
         None => vault.upload_state(id, sha256).await?.ok_or(UploadError::NotOpen)?,
@@ -229,7 +229,7 @@ async fn receive(
             let service = Arc::clone(&app.service);
             let completed = async move {
                 service.vault().complete_upload(id, sha256).await?;
-                service.take_back_erased(id, &[sha256]).await.map_err(Problem::from)
+                service.legal.take_back_erased(id, &[sha256]).await.map_err(Problem::from)
             };
             to_the_end(completed).await?;
             state = vault.upload_state(id, sha256).await?.ok_or(UploadError::NotOpen)?;
@@ -290,21 +290,22 @@ async fn upload_many(
 ) -> Result<Json<serde_json::Value>, Problem> {
     let id = submission_id(&id)?;
     require_content_type(&headers, FILE_SEQUENCE)?;
-    app.service.writable_submission(&caller.key, Action::Upload, id).await?;
+    app.service.intake.writable_submission(&caller.key, Action::Upload, id).await?;
     let bytes = read_body(body, PACK_BODY_BYTES_MAX).await?;
     require_digest(caller.body, &bytes)?;
     let files = parse_files(bytes)?;
     let count = files.len();
     app.service
+        .identity
         .admit_bytes(&caller.key, files.iter().map(|(_, bytes)| bytes.len() as u64).sum())
         .await?;
-    app.service.prepare_submission(&caller.key, Action::Upload, id).await?;
+    app.service.intake.prepare_submission(&caller.key, Action::Upload, id).await?;
     let digests: Vec<Hash> = files.iter().map(|(sha256, _)| *sha256).collect();
-    app.service.refuse_erased_here(id, &digests).await?;
+    app.service.legal.refuse_erased_here(id, &digests).await?;
     let service = Arc::clone(&app.service);
     let stored = async move {
         let new = service.vault().put_many(id, files).await?;
-        service.take_back_erased(id, &digests).await?;
+        service.legal.take_back_erased(id, &digests).await?;
         Ok::<_, Problem>(new)
     };
     let new = to_the_end(stored).await?;
@@ -349,11 +350,11 @@ async fn download(
     let (id, sha256) = file_path(path)?;
     let opened = (AccessAct::Download, AccessObject::File(Digest(sha256)));
     let stated = purpose.stated(&caller)?;
-    app.service.submission_for(&caller.key, Action::ReadContent, id).await?;
+    app.service.kernel.submission_for(&caller.key, Action::ReadContent, id).await?;
     let etag = format!("\"{sha256}\"");
     let whole = app.service.vault().open_file(id, sha256, None).await?;
     // Logged once it is known to be there, and before anything of it is sent.
-    app.service.open_sealed(&caller.key, Action::ReadContent, id, opened, &stated).await?;
+    app.service.kernel.open_sealed(&caller.key, Action::ReadContent, id, opened, &stated).await?;
     let range = match requested_range(&headers, whole.size, &etag) {
         Ok(range) => range,
         Err(problem) => return Ok(unsatisfiable(problem, whole.size)),
@@ -411,8 +412,9 @@ fn while_readable(
         let service = Arc::clone(&service);
         async move {
             if sent >= BYTES_UNTIL_ASKED {
-                let reader = service.valid_key(reader).await.map_err(io::Error::other)?;
-                let readable = service.submission_for(&reader, Action::ReadContent, submission);
+                let reader = service.kernel.valid_key(reader).await.map_err(io::Error::other)?;
+                let readable =
+                    service.kernel.submission_for(&reader, Action::ReadContent, submission);
                 readable.await.map_err(io::Error::other)?;
                 sent = 0;
             }

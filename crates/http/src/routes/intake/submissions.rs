@@ -66,7 +66,7 @@ async fn reread(
     Path(id): Path<String>,
     body: SignedBody,
 ) -> Result<Json<RereadInfo>, Problem> {
-    let reread = app.service.reread(&body.key, submission_id(&id)?).await?;
+    let reread = app.service.legal.reread(&body.key, submission_id(&id)?).await?;
     let files = reread
         .files
         .into_iter()
@@ -112,7 +112,7 @@ async fn list(
     caller: Caller,
 ) -> Result<Json<Vec<SubmissionInfo>>, Problem> {
     let before = LeafIndex(page.before.unwrap_or(u64::MAX));
-    let records = app.service.own_submissions(&caller.key, before, SUBMISSIONS_MAX).await?;
+    let records = app.service.kernel.own_submissions(&caller.key, before, SUBMISSIONS_MAX).await?;
     let ledger = app.service.ledger();
     let mut submissions = Vec::with_capacity(records.len());
     for record in records {
@@ -139,7 +139,8 @@ async fn show(
     caller: Caller,
 ) -> Result<Json<SubmissionShown>, Problem> {
     let id = submission_id(&id)?;
-    let (record, _) = app.service.submission_for(&caller.key, Action::ReadSubmission, id).await?;
+    let (record, _) =
+        app.service.kernel.submission_for(&caller.key, Action::ReadSubmission, id).await?;
     let manifests = app.service.ledger().manifests_of(id).await.map_err(ServiceError::from)?;
     let facts = app.service.facts_of(&record).await?;
     Ok(Json(SubmissionShown {
@@ -177,7 +178,7 @@ async fn custody(
 ) -> Result<Json<Vec<CustodyInfo>>, Problem> {
     let stated = purpose.stated(&caller)?;
     let (id, from) = (submission_id(&id)?, LeafIndex(page.from));
-    let events = app.service.custody(&caller.key, id, from, &stated).await?;
+    let events = app.service.audit.custody(&caller.key, id, from, &stated).await?;
     Ok(Json(events.into_iter().map(CustodyInfo::from).collect()))
 }
 
@@ -200,7 +201,8 @@ async fn records(
     caller: Caller,
 ) -> Result<Json<Vec<RecordInfo>>, Problem> {
     let stated = purpose.stated(&caller)?;
-    let records = app.service.typed_records(&caller.key, submission_id(&id)?, &stated).await?;
+    let records =
+        app.service.audit.typed_records(&caller.key, submission_id(&id)?, &stated).await?;
     let records = records.into_iter().map(|it| RecordInfo {
         index: it.index.0,
         logged_at: it.logged_at.to_string(),
@@ -229,7 +231,7 @@ async fn envelope(
     Path(id): Path<String>,
     caller: Caller,
 ) -> Result<impl IntoResponse, Problem> {
-    let signed = app.service.last_envelope(&caller.key, submission_id(&id)?).await?;
+    let signed = app.service.registration.last_envelope(&caller.key, submission_id(&id)?).await?;
     let (mut envelope, unanswered) =
         signed.ok_or_else(|| Problem::not_found("this submission has no attestation"))?;
     envelope.answers.clear();
@@ -248,7 +250,7 @@ async fn envelope(
     security(("request-token" = []))
 )]
 async fn profile(State(app): App, caller: Caller) -> Result<Json<ProfileInfo>, Problem> {
-    let remembered = app.service.remembered(&caller.key).await?;
+    let remembered = app.service.registration.remembered(&caller.key).await?;
     let further = app.service.policies().questions().of(&caller.key.program);
     Ok(Json(ProfileInfo::new(
         app.service.signer_name(&caller.key).await?,
@@ -284,10 +286,10 @@ async fn stage_payload(
     body: Body,
 ) -> Result<StatusCode, Problem> {
     let id = submission_id(&id)?;
-    app.service.writable_submission(&caller.key, Action::StagePayload, id).await?;
+    app.service.intake.writable_submission(&caller.key, Action::StagePayload, id).await?;
     let bytes = read_body(body, PAYLOAD_BYTES_MAX).await?;
     require_digest(caller.body, &bytes)?;
-    app.service.stage_payload(&caller.key, id, digest(&sha256)?, &bytes).await?;
+    app.service.registration.stage_payload(&caller.key, id, digest(&sha256)?, &bytes).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -317,9 +319,9 @@ async fn put_manifest(
     let request: ManifestRequest = json_body(&body.bytes)?;
     let (id, commitment) = (submission_id(&id)?, digest(&commitment)?);
     let openings = digest(&request.openings)?;
-    let recorded = app.service.record_manifest(&body.key, id, commitment, openings).await;
+    let recorded = app.service.intake.record_manifest(&body.key, id, commitment, openings).await;
     if let Err(attestry_service::ServiceError::FileErased { sha256 }) = recorded
-        && let Some(path) = app.service.path_in(id, openings, sha256).await
+        && let Some(path) = app.service.intake.path_in(id, openings, sha256).await
     {
         let detail = crate::routes::clearance::flags::ban_message(&path, sha256);
         return Err(Problem::new(

@@ -33,8 +33,8 @@ async fn problems(
     caller: Caller,
 ) -> Result<Json<Vec<TaskProblem>>, Problem> {
     let (id, stated) = (submission_id(&id)?, purpose.stated(&caller)?);
-    let sides = app.service.listed_files(&caller.key, id, &stated).await?;
-    let found = app.service.check_task(id, &sides).await?.unwrap_or_default().problems;
+    let sides = app.service.clearance.listed_files(&caller.key, id, &stated).await?;
+    let found = app.service.intake.check_task(id, &sides).await?.unwrap_or_default().problems;
     Ok(Json(
         found.into_iter().map(|(code, file)| TaskProblem { code: code.to_owned(), file }).collect(),
     ))

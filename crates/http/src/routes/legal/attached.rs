@@ -49,10 +49,10 @@ async fn attach(
 ) -> Result<Response, Problem> {
     let peer = peer.map(|Extension(ConnectInfo(address))| address.ip());
     // Who has no link takes nothing from the quota of those who have one.
-    app.service.require_link(&secret).await?;
+    app.service.legal.require_link(&secret).await?;
     app.admit_file(peer).await.map_err(too_many)?;
     let bytes = read_body(body, ATTACHED_BYTES_MAX).await?;
-    let case = app.service.attach_by_link(&secret, &named.name, bytes.into()).await?;
+    let case = app.service.legal.attach_by_link(&secret, &named.name, bytes.into()).await?;
     Ok(unkept(StatusCode::CREATED, case))
 }
 
@@ -77,7 +77,7 @@ async fn attached(
     caller: Caller,
 ) -> Result<Response, Problem> {
     let (id, sha256) = (case_id(&id)?, digest(&sha256)?);
-    Ok(to_be_saved(app.service.attached_file(&caller.key, id, sha256).await?))
+    Ok(to_be_saved(app.service.legal.attached_file(&caller.key, id, sha256).await?))
 }
 
 /// A stranger's file as something that browsers save, and never show or guess about.

@@ -66,12 +66,12 @@ async fn list(
     Query(page): Query<Before>,
     caller: Caller,
 ) -> Result<Json<Vec<CaseListed>>, Problem> {
-    let cases = app.service.cases(&caller.key, page.index()).await?;
+    let cases = app.service.legal.cases(&caller.key, page.index()).await?;
     let mut listed = Vec::new();
     for record in &cases {
         listed.push(CaseListed {
             case: CaseInfo::from(record),
-            claimant: app.service.claimant_of(&caller.key, record).await?,
+            claimant: app.service.legal.claimant_of(&caller.key, record).await?,
         });
     }
     Ok(Json(listed))
@@ -104,7 +104,7 @@ async fn open(
         text.parse::<Date>().map_err(|error| Problem::malformed(format!("arrived_on: {error}")))
     };
     let came = (means.map(known).transpose()?, arrived_on.map(day).transpose()?);
-    let case = app.service.detailed().open_case_for(&body.key, &ground, &received, came).await?;
+    let case = app.service.legal.open_case_for(&body.key, &ground, &received, came).await?;
     Ok((StatusCode::CREATED, Json(CaseOpenedInfo { case })))
 }
 
@@ -126,16 +126,16 @@ async fn show(
     caller: Caller,
 ) -> Result<Json<CaseShown>, Problem> {
     let id = case_id(&id)?;
-    let told = app.service.case(&caller.key, id).await?;
-    let duplicates = app.service.duplicates_in_case(&caller.key, id).await?;
+    let told = app.service.legal.case(&caller.key, id).await?;
+    let duplicates = app.service.legal.duplicates_in_case(&caller.key, id).await?;
     let duplicate_submissions = duplicates.into_iter().map(Into::into).collect();
-    let without_address = app.service.without_address(&told.concerned).await?;
-    let contractors = app.service.contractors_in(&told.record).await?.into_iter();
+    let without_address = app.service.legal.without_address(&told.concerned).await?;
+    let contractors = app.service.legal.contractors_in(&told.record).await?.into_iter();
     let contractors = contractors
         .map(|it| ContractorInfo { key: it.key.to_string(), identity: it.identity.as_str().into() })
         .collect();
-    let related_files = lines_of(&app.service.other_versions(&told.concerned).await?);
-    let paused_deadlines = app.service.paused_deadlines(&told.record).await?;
+    let related_files = lines_of(&app.service.intake.other_versions(&told.concerned).await?);
+    let paused_deadlines = app.service.legal.paused_deadlines(&told.record).await?;
     let period = |to: &&str| {
         let end = app.service.waiting_period(
             &told,
@@ -180,8 +180,11 @@ async fn keep_list(
     Path(id): Path<String>,
     body: SignedBody,
 ) -> Result<(StatusCode, Json<ListKept>), Problem> {
-    let (named, added) =
-        app.service.keep_completed_list(&body.key, case_id(&id)?, body.bytes.to_vec()).await?;
+    let (named, added) = app
+        .service
+        .legal
+        .keep_completed_list(&body.key, case_id(&id)?, body.bytes.to_vec())
+        .await?;
     let list = ListInfo { count: named.count, sha256: named.sha256.0.to_hex() };
     Ok((StatusCode::CREATED, Json(ListKept { list, added: lines_of(&added) })))
 }

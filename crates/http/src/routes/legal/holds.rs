@@ -45,7 +45,7 @@ async fn holds(
     caller: Caller,
 ) -> Result<Json<Vec<HoldInfo>>, Problem> {
     let which = if which.mine { Holds::NamingCaller } else { Holds::Visible };
-    let holds = app.service.holds(&caller.key, which, page.index()).await?;
+    let holds = app.service.legal.holds(&caller.key, which, page.index()).await?;
     let mut listed = Vec::with_capacity(holds.len());
     for hold in holds {
         listed.push(describe(&app, hold).await?);
@@ -59,9 +59,12 @@ fn is_on_contractor(hold: &HoldTold) -> bool {
 
 /// A hold with the later matches of its keywords.
 async fn describe(app: &AppState, hold: HoldTold) -> Result<HoldInfo, Problem> {
-    let later =
-        if is_on_contractor(&hold) { Vec::new() } else { app.service.later_matches(&hold).await? };
-    let preserves_only = app.service.preserves_only(&hold).await?;
+    let later = if is_on_contractor(&hold) {
+        Vec::new()
+    } else {
+        app.service.legal.later_matches(&hold).await?
+    };
+    let preserves_only = app.service.legal.preserves_only(&hold).await?;
     let spans_programs = is_on_contractor(&hold) && programs_of(&hold.record.program).is_none();
     let mut info = HoldInfo::from(hold);
     if let Some(scope) = info.scope.as_mut().filter(|_| spans_programs) {
@@ -91,12 +94,13 @@ async fn hold(
     Path(id): Path<String>,
     caller: Caller,
 ) -> Result<Json<HoldInfo>, Problem> {
-    let hold = app.service.hold(&caller.key, case_id(&id)?).await?;
+    let hold = app.service.legal.hold(&caller.key, case_id(&id)?).await?;
     let mut covered = Vec::new();
     if is_on_contractor(&hold) {
         let is_officer =
             caller.key.program == hold.record.program && caller.key.roles.contains(Role::Legal);
-        covered = app.service.held_copies((!is_officer).then_some(&*caller.key), &hold).await?;
+        covered =
+            app.service.legal.held_copies((!is_officer).then_some(&*caller.key), &hold).await?;
     }
     let mut info = describe(&app, hold).await?;
     info.submissions.extend(covered);

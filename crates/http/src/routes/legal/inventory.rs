@@ -53,5 +53,5 @@ async fn inventory(
             return Err(Problem::malformed("specify a person or a release, not both"));
         }
     };
-    Ok(Json(app.service.list_inventory(&caller.key, &name, within).await?.into()))
+    Ok(Json(app.service.legal.list_inventory(&caller.key, &name, within).await?.into()))
 }

@@ -66,7 +66,7 @@ async fn open(
     let request: LetterRequest = json_body(&body.bytes)?;
     let case = app
         .service
-        .detailed()
+        .legal
         .open_for_letter(&body.key, &request, &format!("{}/notices/", app.base_url))
         .await?;
     Ok((StatusCode::CREATED, Json(CaseOpenedInfo { case })))
@@ -106,13 +106,14 @@ async fn attach(
 ) -> Result<(StatusCode, Json<DocumentInfo>), Problem> {
     let id = case_id(&id)?;
     // Only an officer of the case may send so much.
-    app.service.next_steps(&caller.key, id).await?;
+    app.service.legal.next_steps(&caller.key, id).await?;
     let body = SignedBody::read(caller, body, DOCUMENT_BYTES_MAX).await?;
     let role = document.role.unwrap_or(DocumentRole::Internal);
     Ok((
         StatusCode::CREATED,
         Json(
             app.service
+                .legal
                 .attach_document(&body.key, id, role, &document.name, body.bytes.into())
                 .await?,
         ),
@@ -142,9 +143,9 @@ async fn find(
         session: session_method(body.session.as_ref()),
     };
     let Leads { leads, unreadable, results } =
-        app.service.detailed().follow_leads(&body.key, case_id(&id)?, &stated).await?;
+        app.service.legal.follow_leads(&body.key, case_id(&id)?, &stated).await?;
     let ids: Vec<Uuid> = results.iter().flat_map(|it| it.statuses.keys().copied()).collect();
-    let titles = app.service.submission_titles(&body.key, &ids).await?;
+    let titles = app.service.registration.submission_titles(&body.key, &ids).await?;
     Ok(Json(DocumentMatches { leads, unreadable, titles, results: results.map(Into::into) }))
 }
 
@@ -164,7 +165,7 @@ async fn exposure(
     Path(id): Path<String>,
     caller: Caller,
 ) -> Result<Json<Vec<ExposureRow>>, Problem> {
-    Ok(Json(app.service.case_exposure(&caller.key, case_id(&id)?).await?))
+    Ok(Json(app.service.legal.case_exposure(&caller.key, case_id(&id)?).await?))
 }
 
 /// Show how far the erasure of a case has come (legal officers).
@@ -183,7 +184,7 @@ async fn progress(
     Path(id): Path<String>,
     caller: Caller,
 ) -> Result<Json<ErasureProgress>, Problem> {
-    Ok(Json(app.service.erasure_progress(&caller.key, case_id(&id)?).await?))
+    Ok(Json(app.service.legal.erasure_progress(&caller.key, case_id(&id)?).await?))
 }
 
 /// Download the certificate of a case's erasure or lasting quarantine (legal officers).
@@ -202,8 +203,10 @@ async fn certificate(
     Path(id): Path<String>,
     caller: Caller,
 ) -> Result<Response, Problem> {
-    certificate_download(app.service.checked_certificate_of_case(&caller.key, case_id(&id)?).await?)
-        .await
+    certificate_download(
+        app.service.legal.checked_certificate_of_case(&caller.key, case_id(&id)?).await?,
+    )
+    .await
 }
 
 /// A certificate as a PDF to save.

@@ -62,7 +62,8 @@ async fn send(
     }
     let NoticeRequest { ground, fields, files } = json_body(&body)?;
     let link_base = format!("{}/api/v1/notices/", app.base_url);
-    let received = app.service.take_notice(&Notice { ground, fields, files }, &link_base).await?;
+    let received =
+        app.service.legal.take_notice(&Notice { ground, fields, files }, &link_base).await?;
     Ok((StatusCode::CREATED, Json(NoticeAnswer { case: received.case, link: received.link })))
 }
 
@@ -91,7 +92,7 @@ async fn register(
     Query(page): Query<Before>,
     _: FilesNotices,
 ) -> Result<Json<Vec<PublicCaseInfo>>, Problem> {
-    let cases = app.service.public_cases(page.index()).await?;
+    let cases = app.service.legal.public_cases(page.index()).await?;
     Ok(Json(cases.into_iter().map(PublicCaseInfo::from).collect()))
 }
 
@@ -109,7 +110,7 @@ async fn register_csv(
     let mut table = String::from(
         "case,class,received,state,since,erased,recipients,confirmed,opened_index,releases\r\n",
     );
-    for case in app.service.public_cases(page.index()).await? {
+    for case in app.service.legal.public_cases(page.index()).await? {
         let when = |entry: Option<&(_, i64)>| entry.map_or_else(String::new, |(_, at)| time(*at));
         let (first, last) = (when(case.history.first()), when(case.history.last()));
         // Every value is a word, a number or a time of ours: nothing needs quotes.

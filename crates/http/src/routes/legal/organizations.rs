@@ -40,7 +40,9 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     security(("request-token" = []))
 )]
 async fn list(State(app): App, caller: Caller) -> Result<Json<OrganizationsInfo>, Problem> {
-    Ok(Json(OrganizationsInfo { organizations: app.service.organizations(&caller.key).await? }))
+    Ok(Json(OrganizationsInfo {
+        organizations: app.service.legal.organizations(&caller.key).await?,
+    }))
 }
 
 /// Record, exclude or remove organizations of your program (legal officers).
@@ -62,7 +64,7 @@ async fn change(State(app): App, body: SignedBody) -> Result<Json<OrganizationsC
         note: None,
         session: session_method(body.session.as_ref()),
     };
-    Ok(Json(app.service.change_organizations(&body.key, request.changes, &stated).await?))
+    Ok(Json(app.service.legal.change_organizations(&body.key, request.changes, &stated).await?))
 }
 
 /// Get the hashes of the excluded names, to test a name without sending it (contractors).
@@ -76,7 +78,7 @@ async fn change(State(app): App, body: SignedBody) -> Result<Json<OrganizationsC
     security(("request-token" = []))
 )]
 async fn exclusions(State(app): App, caller: Caller) -> Result<Json<ExclusionDigests>, Problem> {
-    Ok(Json(app.service.exclusion_digests(&caller.key).await?))
+    Ok(Json(app.service.intake.exclusion_digests(&caller.key).await?))
 }
 
 /// Declare the end client of your work, before you register its attestations. Only legal officers can read the answer.
@@ -98,7 +100,10 @@ async fn declare(
     body: SignedBody,
 ) -> Result<Json<EndClientRequest>, Problem> {
     let request: EndClientRequest = json_body(&body.bytes)?;
-    let end_client =
-        app.service.declare_end_client(&body.key, submission_id(&id)?, request.end_client).await?;
+    let end_client = app
+        .service
+        .intake
+        .declare_end_client(&body.key, submission_id(&id)?, request.end_client)
+        .await?;
     Ok(Json(EndClientRequest { end_client }))
 }

@@ -61,7 +61,7 @@ async fn follow(
             [(header::CACHE_CONTROL, "no-store"), (header::REFERRER_POLICY, "no-referrer")];
         return Ok((headers, Redirect::to(&page)).into_response());
     }
-    Ok(unkept(StatusCode::OK, app.service.case_by_link(&secret).await?))
+    Ok(unkept(StatusCode::OK, app.service.legal.case_by_link(&secret).await?))
 }
 
 /// Answer a request for information, withdraw the notice or report a court action (the claimant, by
@@ -88,7 +88,7 @@ async fn answer(
 ) -> Result<Response, Problem> {
     let peer = peer.map(|Extension(ConnectInfo(address))| address.ip());
     // Who has no link takes nothing from the quota of those who have one.
-    app.service.require_link(&secret).await?;
+    app.service.legal.require_link(&secret).await?;
     app.admit_answer(peer).await.map_err(too_many)?;
     if body.len() > NOTICE_BYTES_MAX {
         let detail = "an answer can be at most 64 KiB; identify files by their SHA-256 hashes";
@@ -99,7 +99,7 @@ async fn answer(
     let says = AnswerSays::parse(&says)
         .ok_or_else(|| Problem::malformed(format!("`says` must be one of: {}", words())))?;
     let answer = Answer { says, text, fields, files };
-    let case = app.service.answer_by_link(&secret, &answer).await?;
+    let case = app.service.legal.answer_by_link(&secret, &answer).await?;
     Ok(unkept(StatusCode::CREATED, case))
 }
 
@@ -121,6 +121,6 @@ async fn about(
     Path(id): Path<String>,
     caller: Caller,
 ) -> Result<Json<Vec<OwnCaseInfo>>, Problem> {
-    let cases = app.service.cases_about(&caller.key, submission_id(&id)?).await?;
+    let cases = app.service.legal.cases_about(&caller.key, submission_id(&id)?).await?;
     Ok(Json(cases.into_iter().map(OwnCaseInfo::from).collect()))
 }

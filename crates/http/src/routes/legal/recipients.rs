@@ -35,7 +35,7 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     security(("request-token" = []))
 )]
 async fn removals(State(app): App, caller: Caller) -> Result<Json<Vec<RemovalInfo>>, Problem> {
-    let removals = app.service.removals(&caller.key).await?;
+    let removals = app.service.legal.removals(&caller.key).await?;
     Ok(Json(removals.into_iter().map(RemovalInfo::from).collect()))
 }
 
@@ -55,7 +55,7 @@ async fn acknowledge(
     Path(case): Path<String>,
     body: SignedBody,
 ) -> Result<Json<Vec<RemovalInfo>>, Problem> {
-    let removals = app.service.acknowledge_removal(&body.key, case_id(&case)?).await?;
+    let removals = app.service.legal.acknowledge_removal(&body.key, case_id(&case)?).await?;
     Ok(Json(removals.into_iter().map(RemovalInfo::from).collect()))
 }
 
@@ -85,6 +85,6 @@ async fn escalate(
     let EscalateRequest { reason } = json_body(&body.bytes)?;
     let of = (case_id(&case)?, parse_thumbprint(&key)?);
     let seen_to = SeenTo { reason: &reason, ..SeenTo::default() };
-    let told = app.service.escalate_recipient(&body.key, of, &seen_to).await?;
+    let told = app.service.legal.escalate_recipient(&body.key, of, &seen_to).await?;
     Ok(Json(told.into_iter().map(RecipientInfo::from).collect()))
 }

@@ -34,7 +34,7 @@ async fn forms(State(app): App, _: FilesNotices) -> Result<Json<Vec<NoticeFormIn
     responses((status = 200, body = Vec<YearInfo>, description = "Oldest first; at most a minute old"))
 )]
 async fn years(State(app): App, _: FilesNotices) -> Result<Json<Vec<YearInfo>>, Problem> {
-    Ok(Json(app.service.years_of_cases().await?.iter().map(YearInfo::from).collect()))
+    Ok(Json(app.service.legal.years_of_cases().await?.iter().map(YearInfo::from).collect()))
 }
 
 /// Get case outcomes as CSV.
@@ -46,7 +46,7 @@ async fn years_csv(State(app): App, _: FilesNotices) -> Result<Response, Problem
     let mut table = String::from(
         "year,class,received,upheld,rejected,undecided,countered,restored,erased,decided_after_s_median\r\n",
     );
-    for it in app.service.years_of_cases().await?.iter() {
+    for it in app.service.legal.years_of_cases().await?.iter() {
         // Classes are a closed list of words: nothing needs quotes.
         let YearOfCases { year, class, received, upheld, rejected, undecided, .. } = it;
         let YearOfCases { countered, restored, erased, .. } = it;

@@ -50,7 +50,7 @@ async fn coming(
     Query(page): Query<After>,
     caller: Caller,
 ) -> Result<Json<RetentionInfo>, Problem> {
-    let told = app.service.coming_due(&caller.key, &name, page.after, DUE_MAX).await?;
+    let told = app.service.legal.coming_due(&caller.key, &name, page.after, DUE_MAX).await?;
     Ok(Json(told.into()))
 }
 
@@ -72,6 +72,6 @@ async fn set(
     body: SignedBody,
 ) -> Result<Json<RetentionSet>, Problem> {
     let RetentionRequest { days } = json_body(&body.bytes)?;
-    let program = app.service.set_retention(&body.key, &name, days).await?;
+    let program = app.service.identity.set_retention(&body.key, &name, days).await?;
     Ok(Json(RetentionSet { program: program.name, days: program.retention_days }))
 }

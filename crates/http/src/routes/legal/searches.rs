@@ -42,7 +42,7 @@ async fn search(
     let mut request = json_body::<SearchRequest>(&body.bytes)?;
     let (is_held, looked_for) = (request.take_held(), request.looked_for()?);
     let criteria = (&looked_for, is_held);
-    let searched = app.service.detailed().search_sealed_among(&body.key, criteria, &stated).await?;
+    let searched = app.service.legal.search_sealed_among(&body.key, criteria, &stated).await?;
     Ok(Json(searched.into()))
 }
 
@@ -70,6 +70,6 @@ async fn search_content(
     let (is_held, (looked_for, example)) = (request.search.take_held(), request.looked_for()?);
     let criteria = (&looked_for, is_held);
     let searched =
-        app.service.detailed().search_content_among(&body.key, criteria, example.as_ref(), &stated);
+        app.service.legal.search_content_among(&body.key, criteria, example.as_ref(), &stated);
     Ok(Json(searched.await?.into()))
 }

@@ -29,7 +29,7 @@ async fn of_case(
     caller: Caller,
     Path(id): Path<String>,
 ) -> Result<Json<Vec<MessageInfo>>, Problem> {
-    let messages = app.service.messages_about_case(&caller.key, case_id(&id)?).await?;
+    let messages = app.service.legal.messages_about_case(&caller.key, case_id(&id)?).await?;
     Ok(Json(messages.into_iter().map(MessageInfo::from).collect()))
 }
 
@@ -49,6 +49,6 @@ async fn resend(
     caller: Caller,
     Path(id): Path<String>,
 ) -> Result<Json<Vec<MessageInfo>>, Problem> {
-    let messages = app.service.resend_about_case(&caller.key, case_id(&id)?).await?;
+    let messages = app.service.legal.resend_about_case(&caller.key, case_id(&id)?).await?;
     Ok(Json(messages.into_iter().map(MessageInfo::from).collect()))
 }

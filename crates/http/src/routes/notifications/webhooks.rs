@@ -28,7 +28,7 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     security(("request-token" = []))
 )]
 async fn show(State(app): App, caller: Caller) -> Result<Json<Vec<WebhookInfo>>, Problem> {
-    let told = app.service.webhook(&caller.key).await?;
+    let told = app.service.notifications.webhook(&caller.key).await?;
     Ok(Json(told.into_iter().map(|told| WebhookInfo::of(told, None)).collect()))
 }
 
@@ -49,7 +49,8 @@ async fn register(
     body: SignedBody,
 ) -> Result<(StatusCode, Json<WebhookInfo>), Problem> {
     let WebhookRequest { url } = json_body(&body.bytes)?;
-    let (told, secret) = app.service.register_webhook(&body.key, app.webhooks, &url).await?;
+    let (told, secret) =
+        app.service.notifications.register_webhook(&body.key, app.webhooks, &url).await?;
     Ok((StatusCode::CREATED, Json(WebhookInfo::of(told, Some(secret)))))
 }
 
@@ -65,6 +66,6 @@ async fn register(
     security(("request-token" = []))
 )]
 async fn remove(State(app): App, caller: Caller) -> Result<StatusCode, Problem> {
-    app.service.remove_webhook(&caller.key).await?;
+    app.service.notifications.remove_webhook(&caller.key).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -37,7 +37,7 @@ async fn list(
     Path(program): Path<String>,
     caller: Caller,
 ) -> Result<Json<Vec<ServiceAccountInfo>>, Problem> {
-    let accounts = app.service.service_accounts(&caller.key, &program).await?;
+    let accounts = app.service.portal.service_accounts(&caller.key, &program).await?;
     Ok(Json(accounts.into_iter().map(ServiceAccountInfo::from).collect()))
 }
 
@@ -60,7 +60,11 @@ async fn put(
 ) -> Result<Json<ServiceAccountInfo>, Problem> {
     let ServiceAccountRequest { scopes, webhook_url } = json_body(&body.bytes)?;
     let webhook = webhook_url.as_deref().map(|url| (app.webhooks, url));
-    let new = app.service.put_service_account(&body.key, &program, &name, &scopes, webhook).await?;
+    let new = app
+        .service
+        .portal
+        .put_service_account(&body.key, &program, &name, &scopes, webhook)
+        .await?;
     let (token, webhook_secret) = (Some(new.token), new.webhook_secret);
     Ok(Json(ServiceAccountInfo { token, webhook_secret, ..new.account.into() }))
 }
@@ -81,6 +85,6 @@ async fn revoke(
     Path((program, name)): Path<(String, String)>,
     caller: Caller,
 ) -> Result<StatusCode, Problem> {
-    app.service.revoke_service_account(&caller.key, &program, &name).await?;
+    app.service.portal.revoke_service_account(&caller.key, &program, &name).await?;
     Ok(StatusCode::NO_CONTENT)
 }

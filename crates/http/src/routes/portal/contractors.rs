@@ -35,7 +35,8 @@ async fn invite(
 ) -> Result<(StatusCode, Json<ContractorInfo>), Problem> {
     let PersonRequest { name, email } = json_body(&read_body(body, BODY_BYTES_MAX).await?)?;
     let (status, is_new, code) =
-        match app.service.invite_contractor(&account, &PersonProfile { name, email }).await? {
+        match app.service.portal.invite_contractor(&account, &PersonProfile { name, email }).await?
+        {
             Onboarding::Enrolled => ("enrolled", false, None),
             Onboarding::Invited { is_new, code } => ("invited", is_new, code),
         };

@@ -82,8 +82,10 @@ async fn create(
 ) -> Result<(StatusCode, Json<DraftInfo>), Problem> {
     let request: TaskDraftRequest = json_body(&read_body(body, BODY_BYTES_MAX).await?)?;
     let (draft, put) = match request.into_parts()? {
-        (new, Some(prompt)) => app.service.put_draft_with_prompt(&account, new, prompt).await?,
-        (new, None) => app.service.put_draft(&account, new).await?,
+        (new, Some(prompt)) => {
+            app.service.portal.put_draft_with_prompt(&account, new, prompt).await?
+        }
+        (new, None) => app.service.portal.put_draft(&account, new).await?,
     };
     let (status, outcome) = match put {
         Put::Created => (StatusCode::CREATED, "created"),
@@ -111,8 +113,8 @@ async fn list(
 ) -> Result<Json<DraftPage>, Problem> {
     let limit = page_size(query.limit);
     let drafts = match &query.external_id {
-        Some(id) => app.service.drafts_with_external_id(&actor, id).await?,
-        None => app.service.portal_drafts(&actor, query.after, limit).await?,
+        Some(id) => app.service.portal.drafts_with_external_id(&actor, id).await?,
+        None => app.service.portal.portal_drafts(&actor, query.after, limit).await?,
     };
     let has_more = query.external_id.is_none() && drafts.len() == limit as usize;
     let next = drafts.last().filter(|_| has_more).map(|draft| draft.id);
@@ -138,7 +140,7 @@ async fn show(
     Acting(actor, session): Acting,
 ) -> Result<Json<DraftInfo>, Problem> {
     let stated = purpose.stated_in(session.as_ref())?;
-    let draft = app.service.portal_draft(&actor, draft_id(&id)?, &stated).await?;
+    let draft = app.service.portal.portal_draft(&actor, draft_id(&id)?, &stated).await?;
     Ok(Json(DraftInfo::of(draft, &app.base_url)))
 }
 
@@ -160,7 +162,7 @@ async fn custody(
     caller: Caller,
 ) -> Result<Json<Vec<CustodyInfo>>, Problem> {
     let (id, from) = (draft_id(&id)?, LeafIndex(page.from));
-    let events = app.service.originals_custody(&caller.key, id, from).await?;
+    let events = app.service.audit.originals_custody(&caller.key, id, from).await?;
     Ok(Json(events.into_iter().map(CustodyInfo::from).collect()))
 }
 
@@ -182,7 +184,7 @@ async fn erase(
     Path(id): Path<String>,
     Acting(actor, _): Acting,
 ) -> Result<StatusCode, Problem> {
-    app.service.erase_draft(&actor, draft_id(&id)?).await?;
+    app.service.portal.erase_draft(&actor, draft_id(&id)?).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -202,7 +204,7 @@ async fn events(
     Account(account): Account,
 ) -> Result<Json<DraftEventPage>, Problem> {
     let after = query.after.unwrap_or(0);
-    let events = app.service.draft_events(&account, after, page_size(query.limit)).await?;
+    let events = app.service.portal.draft_events(&account, after, page_size(query.limit)).await?;
     let next = events.last().map_or(after, |event| event.id);
     Ok(Json(DraftEventPage { events: events.into_iter().map(DraftEvent::from).collect(), next }))
 }

@@ -46,7 +46,7 @@ async fn upload(
     body: Body,
 ) -> Result<StatusCode, Problem> {
     let (actor, sha256, vault) = (Actor::Account(account), digest(&sha256)?, app.service.vault());
-    let (subject, size) = app.service.draft_upload(&actor, draft_id(&id)?, sha256).await?;
+    let (subject, size) = app.service.portal.draft_upload(&actor, draft_id(&id)?, sha256).await?;
     if size <= PACKED_FILE_BYTES_MAX as u64 {
         let bytes = read_body(body, size as usize).await?;
         if (bytes.len() as u64) < size {
@@ -88,7 +88,8 @@ async fn download(
     caller: Caller,
 ) -> Result<Response, Problem> {
     let (id, sha256): (Uuid, _) = (draft_id(&id)?, digest(&sha256)?);
-    let file = app.service.draft_file(&caller.key, id, sha256, &purpose.stated(&caller)?).await?;
+    let file =
+        app.service.portal.draft_file(&caller.key, id, sha256, &purpose.stated(&caller)?).await?;
     let headers = [
         (header::CONTENT_LENGTH, file.size.to_string()),
         (header::CONTENT_TYPE, "application/octet-stream".to_owned()),

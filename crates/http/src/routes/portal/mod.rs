@@ -34,7 +34,7 @@ fn account_token(parts: &Parts) -> Option<&str> {
 }
 
 async fn admitted(app: &AppState, parts: &Parts, token: &str) -> Result<AccountRecord, Problem> {
-    let account = app.service.service_account(token).await?;
+    let account = app.service.portal.service_account(token).await?;
     crate::quota::admit_account(app, parts, &account).await?;
     Ok(account)
 }

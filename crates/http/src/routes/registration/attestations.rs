@@ -55,6 +55,6 @@ async fn register(
         .map_err(|error| Problem::malformed(error.to_string()))?;
     // Nothing that this route accepts is exempt from load shedding.
     let _pending = backlog.enter(&[]).await?;
-    let logged = app.service.register_attestations(&statements).await?;
+    let logged = app.service.registration.register_attestations(&statements).await?;
     Ok((StatusCode::CREATED, Json(logged.iter().map(Registered::new).collect())))
 }

@@ -56,7 +56,7 @@ async fn register(
     require_content_type(&headers, SCITT_STATEMENT)
         .or_else(|_| require_content_type(&headers, COSE))?;
     let _pending = backlog.enter(&[&body]).await?;
-    let logged = app.service.detailed().register(&body).await?;
+    let logged = app.service.registration.register(&body).await?;
     let location = format!("{}/entries/{}", app.base_url, logged.index);
     let location = HeaderValue::from_str(&location).unwrap_or(HeaderValue::from_static("/entries"));
     let headers =

@@ -66,7 +66,7 @@ async fn register(
         // Generated clients send bytes only as the last of these.
         COSE | SCITT_STATEMENT | "application/octet-stream" => {
             let _pending = backlog.enter(&[&body]).await?;
-            let logged = app.service.detailed().register(&body).await?;
+            let logged = app.service.registration.register(&body).await?;
             Ok((StatusCode::CREATED, Json(Registered::new(&logged))).into_response())
         }
         COSE_SEQUENCE => {
@@ -90,7 +90,7 @@ async fn register_all(app: &AppState, statements: Vec<Bytes>) -> Vec<BulkResult>
     let mut tasks = Vec::with_capacity(statements.len());
     for statement in statements {
         let service = Arc::clone(&app.service);
-        tasks.push(tokio::spawn(async move { service.detailed().register(&statement).await }));
+        tasks.push(tokio::spawn(async move { service.registration.register(&statement).await }));
     }
     let results = stream::iter(tasks).buffered(BULK_STATEMENTS_MAX).map(|joined| match joined {
         Ok(Ok(logged)) => BulkResult::Registered(Registered::new(&logged)),

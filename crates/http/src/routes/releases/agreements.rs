@@ -51,7 +51,7 @@ async fn show(
 ) -> Result<Json<AgreementInfo>, Problem> {
     let recipient = whose.recipient.as_deref().map(parse_thumbprint).transpose()?;
     let party = recipient.map_or(Party::Caller, Party::Recipient);
-    let told = app.service.agreement(&caller.key, &program, party).await?;
+    let told = app.service.releases.agreement(&caller.key, &program, party).await?;
     Ok(Json(AgreementInfo {
         program,
         number: told.number,
@@ -87,7 +87,8 @@ async fn set(
 ) -> Result<Json<AgreementSet>, Problem> {
     let AgreementRequest { text, recipient } = json_body(&body.bytes)?;
     let recipient = recipient.as_deref().map(parse_thumbprint).transpose()?;
-    let set = app.service.set_agreement(&body.key, &program, recipient, text.as_deref()).await?;
+    let set =
+        app.service.releases.set_agreement(&body.key, &program, recipient, text.as_deref()).await?;
     let (version, sha256) = set;
     Ok(Json(AgreementSet { program, version, sha256: sha256.map(|digest| digest.to_hex()) }))
 }

@@ -52,7 +52,11 @@ async fn link(
 ) -> Result<(StatusCode, Json<LinkInfo>), Problem> {
     let LinkRequest { seconds } = json_body(&body.bytes)?;
     let which = (program.as_str(), version.as_str());
-    let made = app.service.link_release(&body.key, which, seconds.unwrap_or(LINK_SECONDS)).await?;
+    let made = app
+        .service
+        .releases
+        .link_release(&body.key, which, seconds.unwrap_or(LINK_SECONDS))
+        .await?;
     let link = format!("{}{DOWNLOADS}{}", app.base_url, made.secret);
     Ok((StatusCode::CREATED, Json(LinkInfo { link, expires_at: time(made.expires_at) })))
 }
@@ -76,9 +80,9 @@ async fn download(
     Path(secret): Path<String>,
     Query(page): Query<After>,
 ) -> Result<Response, Problem> {
-    let link = app.service.open_link(&secret).await?;
+    let link = app.service.releases.open_link(&secret).await?;
     app.admit_download(link.holder).await.map_err(too_many)?;
-    let download = app.service.download_by_link(link, page.logged_after()).await?;
+    let download = app.service.releases.download_by_link(link, page.logged_after()).await?;
     let download = page.narrow(download);
     let archive = Arc::clone(&app.service).send_release(download);
     // Members may be withdrawn meanwhile, so a position in bytes would lead elsewhere the next time.

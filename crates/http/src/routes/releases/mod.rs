@@ -94,7 +94,7 @@ pub async fn make(
             name: request.name.as_deref(),
             selection: selection.as_ref(),
         };
-        service.create_release(&key, &program, new).await
+        service.releases.create_release(&key, &program, new).await
     });
     let failed = |_| {
         let (status, detail) =
@@ -121,7 +121,7 @@ async fn list(
     Query(page): Query<Before>,
     caller: Caller,
 ) -> Result<Json<Vec<ReleaseInfo>>, Problem> {
-    let releases = app.service.releases(&caller.key, &program, page.index()).await?;
+    let releases = app.service.releases.releases(&caller.key, &program, page.index()).await?;
     Ok(Json(releases.iter().map(ReleaseInfo::from).collect()))
 }
 
@@ -142,7 +142,7 @@ async fn show(
     Path((program, version)): Path<(String, String)>,
     caller: Caller,
 ) -> Result<Json<ReleaseInfo>, Problem> {
-    let release = app.service.release(&caller.key, &program, &version).await?;
+    let release = app.service.releases.release(&caller.key, &program, &version).await?;
     Ok(Json(ReleaseInfo::from(&release)))
 }
 
@@ -163,14 +163,14 @@ async fn members(
     Path((program, version)): Path<(String, String)>,
     caller: Caller,
 ) -> Result<Response, Problem> {
-    let release = app.service.release(&caller.key, &program, &version).await?;
+    let release = app.service.releases.release(&caller.key, &program, &version).await?;
     // A refusal cannot follow the start of the response.
-    app.service.members_of_release(&release, Some(Uuid::max())).await?;
+    app.service.releases.members_of_release(&release, Some(Uuid::max())).await?;
     let service = Arc::clone(&app.service);
     let pages = futures_util::stream::try_unfold(None, move |after: Option<Uuid>| {
         let (service, release) = (Arc::clone(&service), release.clone());
         async move {
-            let page = service.members_of_release(&release, after).await;
+            let page = service.releases.members_of_release(&release, after).await;
             let page = page.map_err(std::io::Error::other)?;
             let Some(last) = page.last().map(|member| member.submission) else { return Ok(None) };
             let lines: String = page.iter().map(Member::to_line).collect();
@@ -206,10 +206,10 @@ async fn suspended(
     Query(instead): Query<Instead>,
     caller: Caller,
 ) -> Result<Json<Vec<Uuid>>, Problem> {
-    let release = app.service.release(&caller.key, &program, &version).await?;
+    let release = app.service.releases.release(&caller.key, &program, &version).await?;
     let restriction =
         if instead.superseded { Restriction::Superseded } else { Restriction::Suspended };
-    Ok(Json(app.service.restricted_members(&release, restriction, page.after).await?))
+    Ok(Json(app.service.releases.restricted_members(&release, restriction, page.after).await?))
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -299,8 +299,11 @@ async fn content(
 ) -> Result<Response, Problem> {
     let (which, session) =
         ((program.as_str(), version.as_str()), session_method(caller.session.as_ref()));
-    let download =
-        app.service.download_release(&caller.key, which, page.logged_after(), session).await?;
+    let download = app
+        .service
+        .releases
+        .download_release(&caller.key, which, page.logged_after(), session)
+        .await?;
     let download = page.narrow(download);
     let download = if listed { download.for_plain_tools() } else { download };
     let archive = Arc::clone(&app.service).send_release(download);

@@ -56,8 +56,8 @@ async fn list(
 ) -> Result<Json<Vec<UseInfo>>, Problem> {
     let (key, before) = (&caller.key, page.index());
     let uses = match (of.run.as_deref(), of.case.as_deref()) {
-        (run, None) => app.service.uses(key, run, before).await?,
-        (None, Some(case)) => app.service.uses_in_case(key, case_id(case)?, before).await?,
+        (run, None) => app.service.releases.uses(key, run, before).await?,
+        (None, Some(case)) => app.service.legal.uses_in_case(key, case_id(case)?, before).await?,
         (Some(_), Some(_)) => {
             return Err(Problem::malformed("filter by run or by case, not both"));
         }
@@ -78,7 +78,7 @@ async fn list(
 async fn find(State(app): App, body: SignedBody) -> Result<Json<Vec<UseInfo>>, Problem> {
     let RunQuestion { run, before } = json_body(&body.bytes)?;
     let before = LeafIndex(before.unwrap_or(u64::MAX));
-    let uses = app.service.uses(&body.key, Some(&run), before).await?;
+    let uses = app.service.releases.uses(&body.key, Some(&run), before).await?;
     Ok(Json(uses.iter().map(UseInfo::from).collect()))
 }
 
@@ -101,7 +101,7 @@ async fn lineage(
     caller: Caller,
 ) -> Result<Json<LineageInfo>, Problem> {
     let submission = submission_id(&id)?;
-    let found = app.service.lineage(&caller.key, submission, page.index()).await?;
+    let found = app.service.releases.lineage(&caller.key, submission, page.index()).await?;
     Ok(Json(LineageInfo {
         submission,
         releases: found.releases.iter().map(ReleaseLineage::from).collect(),

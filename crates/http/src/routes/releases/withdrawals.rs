@@ -94,7 +94,7 @@ async fn list(
     caller: Caller,
 ) -> Result<Json<DispositionsInfo>, Problem> {
     let from = LeafIndex(page.from.unwrap_or_default());
-    let (found, next) = app.service.dispositions(&caller.key, from).await?;
+    let (found, next) = app.service.releases.dispositions(&caller.key, from).await?;
     let withdrawals = found.iter().map(DispositionInfo::from).collect();
     Ok(Json(DispositionsInfo { withdrawals, next: next.0 }))
 }
@@ -125,7 +125,7 @@ async fn events(
         None => since.from.unwrap_or(end),
     };
     // Nobody waits for what is not for them.
-    let first = app.service.dispositions(&caller.key, LeafIndex(next)).await?;
+    let first = app.service.releases.dispositions(&caller.key, LeafIndex(next)).await?;
     let open = Duration::from_secs(since.wait.unwrap_or(OPEN_S_MAX).min(OPEN_S_MAX));
     // Whoever comes back without having had an event begins where this answer did.
     let greeting = Event::default().retry(COME_BACK_AFTER);
@@ -191,7 +191,7 @@ impl Telling {
                 return None;
             }
             tokio::time::sleep(pause).await;
-            match self.service.dispositions(&self.key, self.next).await {
+            match self.service.releases.dispositions(&self.key, self.next).await {
                 Ok(page) => self.take(&page),
                 Err(error) => {
                     tracing::warn!(%error, "recalls and suspensions could not be streamed");

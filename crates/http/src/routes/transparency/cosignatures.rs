@@ -78,5 +78,5 @@ async fn checkpoint(
 ) -> Result<Response, Problem> {
     let missing = || Problem::not_found("no witness cosigned a checkpoint of this size");
     let size = TreeSize(size.parse().map_err(|_| missing())?);
-    Ok(note(app.service.cosigned_checkpoint(size).await?.ok_or_else(missing)?))
+    Ok(note(app.service.transparency.cosigned_checkpoint(size).await?.ok_or_else(missing)?))
 }

@@ -117,7 +117,7 @@ async fn transparent_statement(
     let issuer = statement.header().issuer;
     let issuer_key = match app.service.log().service_key(issuer) {
         Some(service) => service,
-        None => app.service.key(issuer).await?.key,
+        None => app.service.kernel.key(issuer).await?.key,
     };
     let attachments = Attachments {
         receipts: vec![app.service.log().receipt(index).await.map_err(ServiceError::from)?],
@@ -151,11 +151,11 @@ async fn payload(
     let bytes = match statement.header().subject {
         Subject::Submission(submission) => {
             let stated = purpose.stated(&caller)?;
-            app.service.open_payload(&caller.key, submission, index, &stated).await?
+            app.service.kernel.open_payload(&caller.key, submission, index, &stated).await?
         }
         Subject::Key(_) => {
             app.service.authorize(None, Action::ReadLog, Thing::Log)?;
-            Some(app.service.public_payload(statement.payload_digest()).await?)
+            Some(app.service.kernel.public_payload(statement.payload_digest()).await?)
         }
     };
     let bytes = bytes
@@ -205,7 +205,7 @@ async fn require_member(
 
 async fn statement(app: &AppState, index: &str) -> Result<(LeafIndex, SignedStatement), Problem> {
     let index = entry_id(index)?;
-    let entry = app.service.entry(index).await?;
+    let entry = app.service.kernel.entry(index).await?;
     Ok((index, SignedStatement::parse_entry(&entry.entry).map_err(ServiceError::from)?))
 }
 
@@ -218,5 +218,5 @@ async fn checkpointed_proof(
     if wait && index.0 < log.head().size.0 {
         log.checkpoint_beyond(TreeSize(index.0)).await;
     }
-    Ok(app.service.proof_file(index).await?)
+    Ok(app.service.transparency.proof_file(index).await?)
 }

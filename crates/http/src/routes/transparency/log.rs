@@ -142,7 +142,7 @@ async fn published_payload(
     _: ReadsLog,
     Path(sha256): Path<String>,
 ) -> Result<Response, Problem> {
-    let bytes = app.service.public_payload(digest(&sha256)?).await?;
+    let bytes = app.service.kernel.public_payload(digest(&sha256)?).await?;
     Ok(([(header::CONTENT_TYPE, HeaderValue::from_static("application/json"))], bytes)
         .into_response())
 }

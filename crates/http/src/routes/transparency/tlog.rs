@@ -37,13 +37,13 @@ pub(in crate::routes) fn routes() -> Router<AppState> {
 }
 
 async fn checkpoint(State(app): App, _: ReadsLog) -> Response {
-    note(app.service.checkpoint().await)
+    note(app.service.transparency.checkpoint().await)
 }
 
 /// The same log under a second prefix, for clients that accept a checkpoint only with its quorum.
 async fn witnessed_checkpoint(State(app): App, _: ReadsLog) -> Result<Response, Problem> {
     let missing = || Problem::not_found("no witness has cosigned a checkpoint; use /checkpoint");
-    Ok(note(app.service.witnessed_checkpoint().await?.ok_or_else(missing)?))
+    Ok(note(app.service.transparency.witnessed_checkpoint().await?.ok_or_else(missing)?))
 }
 
 /// A checkpoint, which more witnesses may sign.

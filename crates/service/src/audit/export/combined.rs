@@ -22,6 +22,7 @@ use super::{
 use crate::{
     ServiceError,
     audit::AuditService,
+    boxed,
     kernel::{access::Stated, authorize::Action, pieces, sync::Mutex},
     legal::cases::response::Matter,
 };
@@ -72,7 +73,8 @@ impl AuditService {
     /// # Errors
     /// [`ServiceError::NotFound`] for a scope that is not the caller's, [`ServiceError::Malformed`] for one that is
     /// empty, too large or not theirs in part, and those of [`crate::Service::audit_pack`].
-    pub(in crate::audit) async fn combined_pack(
+    #[boxed]
+    pub async fn combined_pack(
         &self,
         caller: &KeyRecord,
         scope: PackScope,
@@ -83,7 +85,8 @@ impl AuditService {
     }
 
     /// As [`Self::combined_pack`], in a format version that the caller names. The default is the log's.
-    pub(in crate::audit) async fn combined_pack_in(
+    #[boxed]
+    pub async fn combined_pack_in(
         &self,
         format: Option<FormatVersion>,
         caller: &KeyRecord,

@@ -37,7 +37,7 @@ pub use self::{combined::CombinedPack, scope::PackScope};
 pub use self::{package::PackageRequest, progress::ExportProgress};
 use super::AuditService;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     intake::manifests::ListsTurn,
     kernel::{access::Stated, authorize::Action},
 };
@@ -126,7 +126,8 @@ impl AuditService {
     ///
     /// # Errors
     /// Those of [`crate::Service::open_sealed`], [`ServiceError::NoSuchPosition`], [`ServiceError::Busy`], or a failing store.
-    pub(super) async fn audit_pack(
+    #[boxed]
+    pub async fn audit_pack(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -137,7 +138,8 @@ impl AuditService {
     }
 
     /// As [`Self::audit_pack`], in a format version that the caller names. The default is the log's.
-    pub(super) async fn audit_pack_in(
+    #[boxed]
+    pub async fn audit_pack_in(
         &self,
         format: Option<FormatVersion>,
         caller: &KeyRecord,

@@ -6,7 +6,7 @@ use attestry_proof::size::LeafIndex;
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
-use crate::{ServiceError, audit::AuditService};
+use crate::{ServiceError, audit::AuditService, boxed};
 
 impl AuditService {
     /// The caller's attestations about a submission that count now, then the history of their keys and genesis: a CBOR
@@ -14,7 +14,8 @@ impl AuditService {
     ///
     /// # Errors
     /// Those of [`crate::Service::submission_for`]; [`ServiceError::NotFound`] for whoever did not hand it in.
-    pub(in crate::audit) async fn own_statements(
+    #[boxed]
+    pub async fn own_statements(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

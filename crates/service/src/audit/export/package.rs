@@ -20,6 +20,7 @@ use super::{CombinedPack, PackRequest, PackScope, scope::refused};
 use crate::{
     ServiceError,
     audit::AuditService,
+    boxed,
     kernel::access::Stated,
     legal::cases::response::{Matter, STATUS_PROOFS_MAX},
 };
@@ -39,7 +40,8 @@ pub struct PackageRequest {
 
 impl AuditService {
     /// Authorizes a package, and gathers its matter.
-    pub(in crate::audit) async fn response_package(
+    #[boxed]
+    pub async fn response_package(
         &self,
         caller: &KeyRecord,
         case: Uuid,

@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 use super::route::Staff;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{case_access::OPERATIONS, setback},
     legal::LegalService,
     notifications::{
@@ -151,10 +151,8 @@ impl LegalService {
 
     /// How many open notices no one can act on, among those that the caller, as an administrator, can find an
     /// officer for.
-    pub(in crate::legal) async fn unhandled_notices(
-        &self,
-        caller: &KeyRecord,
-    ) -> Result<u32, ServiceError> {
+    #[boxed]
+    pub async fn unhandled_notices(&self, caller: &KeyRecord) -> Result<u32, ServiceError> {
         if !caller.roles.contains(Role::Admin) {
             return Ok(0);
         }
@@ -164,10 +162,8 @@ impl LegalService {
     }
 
     /// How many legal officers can act in a program; without one, on a public notice that names no submission.
-    pub(in crate::legal) async fn officer_count(
-        &self,
-        program: Option<&str>,
-    ) -> Result<usize, ServiceError> {
+    #[boxed]
+    pub async fn officer_count(&self, program: Option<&str>) -> Result<usize, ServiceError> {
         let notices = self.kernel.ledger.notices();
         let staff = self.staff(notices).await?;
         let referral = staff.referral(&[]);
@@ -176,7 +172,8 @@ impl LegalService {
     }
 
     /// Whether `operations` lacks a legal officer, so that some notices could reach no one.
-    pub(in crate::legal) async fn lacks_notice_officer(&self) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn lacks_notice_officer(&self) -> Result<bool, ServiceError> {
         let notices = self.kernel.ledger.notices();
         Ok(!self.staff(notices).await?.has_officer_of(OPERATIONS))
     }

@@ -16,7 +16,7 @@ use unicode_normalization::UnicodeNormalization as _;
 use uuid::Uuid;
 
 use super::claimant::{Answer, FollowedCase};
-use crate::{ServiceError, legal::LegalService};
+use crate::{ServiceError, boxed, legal::LegalService};
 
 /// Most bytes of one file.
 pub const ATTACHED_BYTES_MAX: usize = 10 << 20;
@@ -41,7 +41,8 @@ impl LegalService {
     /// [`ServiceError::NotFound`], [`ServiceError::Malformed`] if it is empty, [`ServiceError::TooLarge`],
     /// [`ServiceError::CaseStep`] once the case is closed, [`ServiceError::TooManyAnswers`], or a failing
     /// store, vault or log.
-    pub(in crate::legal) async fn attach_by_link(
+    #[boxed]
+    pub async fn attach_by_link(
         &self,
         secret: &str,
         name: &str,
@@ -126,7 +127,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`], or a failing store or vault.
-    pub(in crate::legal) async fn attached_file(
+    #[boxed]
+    pub async fn attached_file(
         &self,
         caller: &KeyRecord,
         case: Uuid,

@@ -30,7 +30,7 @@ use super::{
     super::recipients::RECIPIENTS_MAX, findings::count_copies_taken, restored::is_repeated,
 };
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{access::is_export_of_records, genesis::timestamp},
     legal::LegalService,
 };
@@ -46,7 +46,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`], also if nothing was erased, or a failing store or vault.
-    pub(in crate::legal) async fn checked_certificate_by_link(
+    #[boxed]
+    pub async fn checked_certificate_by_link(
         &self,
         secret: &str,
     ) -> Result<(Certificate, Findings), ServiceError> {
@@ -57,7 +58,8 @@ impl LegalService {
     ///
     /// # Errors
     /// As [`Self::checked_certificate_by_link`].
-    pub(in crate::legal) async fn checked_certificate_of_case(
+    #[boxed]
+    pub async fn checked_certificate_of_case(
         &self,
         caller: &KeyRecord,
         case: Uuid,
@@ -75,7 +77,8 @@ impl LegalService {
     ///
     /// # Errors
     /// As [`Self::checked_certificate_by_link`], or [`ServiceError::Forbidden`].
-    pub(in crate::legal) async fn checked_certificate_of_submission(
+    #[boxed]
+    pub async fn checked_certificate_of_submission(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -90,7 +93,8 @@ impl LegalService {
     }
 
     /// The submissions that a case has erased or keeps in quarantine for good, for whoever has its link.
-    pub(crate) async fn removed_by_link(&self, secret: &str) -> Result<Vec<Uuid>, ServiceError> {
+    #[boxed]
+    pub async fn removed_by_link(&self, secret: &str) -> Result<Vec<Uuid>, ServiceError> {
         let record = self.linked(secret).await?;
         let (_, erased) = self.kernel.ledger.legal().erasures_of(record.id).await?;
         if erased == 0 || !is_remedied(&record) {
@@ -114,10 +118,8 @@ impl LegalService {
     }
 
     /// The submissions that a case keeps in quarantine as its remedy, and that are in fact out of use.
-    pub(in crate::legal) async fn lasting_quarantine(
-        &self,
-        record: &CaseRecord,
-    ) -> Result<Vec<Uuid>, ServiceError> {
+    #[boxed]
+    pub async fn lasting_quarantine(&self, record: &CaseRecord) -> Result<Vec<Uuid>, ServiceError> {
         if !is_remedied(record) {
             return Ok(Vec::new());
         }

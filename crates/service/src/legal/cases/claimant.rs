@@ -34,7 +34,7 @@ use super::{
     tell::{CaseClock, PublicCase},
     unruled,
 };
-use crate::{ServiceError, kernel::genesis::timestamp, legal::LegalService};
+use crate::{ServiceError, boxed, kernel::genesis::timestamp, legal::LegalService};
 
 /// Most answers by one case link, besides files.
 pub const ANSWERS_MAX: usize = 20;
@@ -99,10 +99,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`] or a failing store.
-    pub(in crate::legal) async fn case_by_link(
-        &self,
-        secret: &str,
-    ) -> Result<FollowedCase, ServiceError> {
+    #[boxed]
+    pub async fn case_by_link(&self, secret: &str) -> Result<FollowedCase, ServiceError> {
         let record = self.linked(secret).await?;
         self.followed(&record).await
     }
@@ -111,7 +109,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`] or a failing store.
-    pub(in crate::legal) async fn require_link(&self, secret: &str) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn require_link(&self, secret: &str) -> Result<(), ServiceError> {
         self.linked(secret).await.map(drop)
     }
 
@@ -120,7 +119,8 @@ impl LegalService {
     /// # Errors
     /// [`ServiceError::NotFound`], [`ServiceError::Malformed`], [`ServiceError::CaseStep`] if it cannot
     /// be said now, [`ServiceError::TooManyAnswers`], or a failing store, vault or log.
-    pub(in crate::legal) async fn answer_by_link(
+    #[boxed]
+    pub async fn answer_by_link(
         &self,
         secret: &str,
         answer: &Answer,

@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 use super::{rules_of, unruled};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     legal::{
         LegalService,
         holds::Holds,
@@ -41,7 +41,8 @@ pub struct DeletionRequest {
 
 impl LegalService {
     /// The caller's requests, open ones first and by deadline. One with nothing to delete at present is left out.
-    pub(in crate::legal) async fn deletion_requests(
+    #[boxed]
+    pub async fn deletion_requests(
         &self,
         caller: &KeyRecord,
     ) -> Result<Vec<DeletionRequest>, ServiceError> {
@@ -140,10 +141,8 @@ impl LegalService {
     }
 
     /// The names of a case's deadlines for recipients, if legal holds defer every deletion that it still waits for.
-    pub(in crate::legal) async fn paused_deadlines(
-        &self,
-        case: &CaseRecord,
-    ) -> Result<Vec<String>, ServiceError> {
+    #[boxed]
+    pub async fn paused_deadlines(&self, case: &CaseRecord) -> Result<Vec<String>, ServiceError> {
         if case.state != attestry_proof::payload::case::CaseState::Propagating {
             return Ok(Vec::new());
         }

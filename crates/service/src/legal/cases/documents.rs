@@ -20,7 +20,7 @@ use attestry_store::{
 use uuid::Uuid;
 
 use super::{Answer, Arrival, Notice, attach::harmless};
-use crate::{Rejection, ServiceError, legal::LegalService};
+use crate::{Rejection, ServiceError, boxed, legal::LegalService};
 
 const ROLE: &str = "role";
 const ATTACHED_BY: &str = "attached-by";
@@ -50,7 +50,8 @@ pub fn check_document(name: &str, size: u64) -> Result<(), ServiceError> {
 
 impl LegalService {
     /// Opens the case for a letter.
-    pub(in crate::legal) async fn open_for_letter(
+    #[boxed]
+    pub async fn open_for_letter(
         &self,
         officer: &KeyRecord,
         request: &LetterRequest,
@@ -98,7 +99,8 @@ impl LegalService {
     }
 
     /// Attaches a file. Attaching it again changes only its role, unless it is internal.
-    pub(in crate::legal) async fn attach_document(
+    #[boxed]
+    pub async fn attach_document(
         &self,
         officer: &KeyRecord,
         case: Uuid,
@@ -188,7 +190,8 @@ impl LegalService {
     }
 
     /// The attachments of a case, each once and in its latest role.
-    pub(in crate::legal) async fn case_documents(
+    #[boxed]
+    pub async fn case_documents(
         &self,
         officer: &KeyRecord,
         case: Uuid,
@@ -258,7 +261,8 @@ impl LegalService {
     }
 
     /// The claimant's name, if the notice has one and the caller may read it.
-    pub(in crate::legal) async fn claimant_of(
+    #[boxed]
+    pub async fn claimant_of(
         &self,
         caller: &KeyRecord,
         record: &CaseRecord,

@@ -27,7 +27,7 @@ use attestry_store::{
 use uuid::Uuid;
 
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::access::is_export_of_records,
     legal::LegalService,
     releases::{availability::Availability, prompts::previewed},
@@ -105,7 +105,8 @@ impl Exposure {
 
 impl LegalService {
     /// The table, for an officer of the case.
-    pub(in crate::legal) async fn case_exposure(
+    #[boxed]
+    pub async fn case_exposure(
         &self,
         officer: &KeyRecord,
         case: Uuid,

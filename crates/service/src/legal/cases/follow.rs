@@ -25,7 +25,7 @@ use super::{
     submitter::Outcome,
 };
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{genesis::timestamp, setback},
     legal::LegalService,
 };
@@ -60,7 +60,8 @@ impl LegalService {
     ///
     /// # Errors
     /// A failing store. What cannot be done in one case keeps no other waiting.
-    pub(crate) async fn follow_cases(&self) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn follow_cases(&self) -> Result<(), ServiceError> {
         for submission in self.kernel.ledger.legal().withdrawn_without_case(PAGE).await? {
             let opened = self.open_withdrawal_case(submission).await;
             let is_outage = opened.as_ref().is_err_and(ServiceError::is_transient);

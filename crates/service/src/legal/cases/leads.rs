@@ -13,7 +13,7 @@ use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
 use crate::{
-    Rejection, ServiceError,
+    Rejection, ServiceError, boxed,
     intake::sketch::Sketch,
     kernel::access::Stated,
     legal::{
@@ -141,7 +141,8 @@ impl Query {
 
 impl LegalService {
     /// Runs the searches, each of which is logged in the case. A file from the claimant may be a letter or a sample, and counts as both.
-    pub(in crate::legal) async fn follow_leads(
+    #[boxed]
+    pub async fn follow_leads(
         &self,
         officer: &KeyRecord,
         case: Uuid,

@@ -20,7 +20,7 @@ use uuid::Uuid;
 
 use super::{rules_of, submitter::Outcome};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     legal::LegalService,
     notifications::outbox::{Addressee, Recipient, open_beside},
 };
@@ -164,7 +164,8 @@ impl LegalService {
     ///
     /// # Errors
     /// As [`crate::Service::case`].
-    pub(in crate::legal) async fn link_to_pass_on(
+    #[boxed]
+    pub async fn link_to_pass_on(
         &self,
         caller: &KeyRecord,
         case: Uuid,

@@ -13,7 +13,7 @@ use attestry_store::{
 use attestry_vault::VaultError;
 use uuid::Uuid;
 
-use crate::{ServiceError, kernel::case_access::OPERATIONS, legal::LegalService};
+use crate::{ServiceError, boxed, kernel::case_access::OPERATIONS, legal::LegalService};
 
 /// A submission and one of its files.
 pub(in crate::legal) type FileOf = (Uuid, Hash);
@@ -87,7 +87,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::ConcernedList`], and those of [`crate::Service::case`].
-    pub(in crate::legal) async fn keep_list(
+    #[boxed]
+    pub async fn keep_list(
         &self,
         caller: &KeyRecord,
         case: Uuid,
@@ -98,7 +99,8 @@ impl LegalService {
 
     /// The same, with the files that were added because they are sources, extracts or versions of newly listed ones.
     /// A line that begins with a minus sign excludes such a file.
-    pub(in crate::legal) async fn keep_completed_list(
+    #[boxed]
+    pub async fn keep_completed_list(
         &self,
         caller: &KeyRecord,
         case: Uuid,

@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 use super::{CaseTold, ids_in, rules_of, state_of};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     intake::{index::TERMS, party_index::Fact},
     kernel::{access::Stated, authorize::Action},
     legal::{LegalService, holds::HoldTold},
@@ -44,7 +44,8 @@ impl LegalService {
 
     /// The holds that block a case's erasure, if all of them were placed for this case and cover nothing else. Otherwise none:
     /// releasing them would not allow the erasure, or would leave other work unprotected.
-    pub(in crate::legal) async fn holds_to_release(
+    #[boxed]
+    pub async fn holds_to_release(
         &self,
         officer: &KeyRecord,
         case: &CaseTold,
@@ -84,7 +85,8 @@ impl LegalService {
     }
 
     /// The stored files of every version of a submission, with their paths. The access is logged.
-    pub(in crate::legal) async fn files_to_choose(
+    #[boxed]
+    pub async fn files_to_choose(
         &self,
         officer: &KeyRecord,
         submission: Uuid,
@@ -102,7 +104,8 @@ impl LegalService {
     }
 
     /// The organizations that a case's searches found its work under, each with whether the officer's program excludes it.
-    pub(in crate::legal) async fn organizations_in_case(
+    #[boxed]
+    pub async fn organizations_in_case(
         &self,
         officer: &KeyRecord,
         case: &CaseTold,

@@ -7,7 +7,7 @@ use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
 use super::{rules_of, said::StepTold, state_of, step::roles, unruled};
-use crate::{ServiceError, legal::LegalService};
+use crate::{ServiceError, boxed, legal::LegalService};
 
 /// Steps that decide nothing, in the order in which a case takes them.
 const ROUTINE: [CaseState; 3] = [CaseState::Triaged, CaseState::Quarantined, CaseState::Reviewing];
@@ -69,7 +69,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`], or a failing store or vault.
-    pub(in crate::legal) async fn told_in_case(
+    #[boxed]
+    pub async fn told_in_case(
         &self,
         caller: &KeyRecord,
         case: Uuid,
@@ -84,7 +85,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`] or a failing store.
-    pub(in crate::legal) async fn next_steps(
+    #[boxed]
+    pub async fn next_steps(
         &self,
         caller: &KeyRecord,
         case: Uuid,
@@ -97,7 +99,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`] or a failing store.
-    pub(in crate::legal) async fn case_actions(
+    #[boxed]
+    pub async fn case_actions(
         &self,
         caller: &KeyRecord,
         case: Uuid,

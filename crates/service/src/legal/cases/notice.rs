@@ -19,7 +19,7 @@ use uuid::Uuid;
 
 use super::{open::NewCase, rules_of};
 use crate::{
-    Rejection, ServiceError,
+    Rejection, ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         case_access::OPERATIONS,
@@ -73,7 +73,8 @@ impl LegalService {
     /// # Errors
     /// [`ServiceError::Malformed`] naming the fields that are missing or unknown,
     /// [`ServiceError::NoticeRepeated`], or a failing store, vault or log.
-    pub(in crate::legal) async fn take_notice(
+    #[boxed]
+    pub async fn take_notice(
         &self,
         notice: &Notice,
         link_base: &str,
@@ -90,7 +91,8 @@ impl LegalService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::Malformed`], [`ServiceError::NoticeRepeated`], or a
     /// failing store, vault or log.
-    pub(in crate::legal) async fn enter_notice(
+    #[boxed]
+    pub async fn enter_notice(
         &self,
         officer: &KeyRecord,
         notice: &Notice,

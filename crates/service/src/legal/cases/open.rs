@@ -23,7 +23,7 @@ use uuid::Uuid;
 
 use super::{list, rules_of};
 use crate::{
-    Rejection, ServiceError,
+    Rejection, ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,
@@ -67,7 +67,8 @@ impl LegalService {
     /// # Errors
     /// [`ServiceError::Forbidden`], [`ServiceError::Malformed`] if there is no such ground, nothing is
     /// said or the day cannot be, or a failing store, vault or log.
-    pub(in crate::legal) async fn open_case_for(
+    #[boxed]
+    pub async fn open_case_for(
         &self,
         officer: &KeyRecord,
         ground: &str,

@@ -5,10 +5,11 @@ use attestry_proof::payload::case::CaseState;
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
-use crate::{ServiceError, legal::LegalService};
+use crate::{ServiceError, boxed, legal::LegalService};
 
 impl LegalService {
-    pub(in crate::legal) async fn erasure_progress(
+    #[boxed]
+    pub async fn erasure_progress(
         &self,
         officer: &KeyRecord,
         case: Uuid,

@@ -18,7 +18,7 @@ use attestry_store::{
 use uuid::Uuid;
 
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     clearance::duplicates::CaseDuplicate,
     kernel::{
         access::Stated,
@@ -35,7 +35,8 @@ const LISTED_MAX: u32 = 200;
 impl LegalService {
     /// The submissions whose IDs a notice gives, as far as the caller handles them. None once an officer has
     /// identified the content.
-    pub(in crate::legal) async fn named_in_notice(
+    #[boxed]
+    pub async fn named_in_notice(
         &self,
         caller: &KeyRecord,
         case: Uuid,
@@ -53,7 +54,8 @@ impl LegalService {
     }
 
     /// Submissions outside a case that have content which it is about, before and after the erasure.
-    pub(in crate::legal) async fn duplicates_in_case(
+    #[boxed]
+    pub async fn duplicates_in_case(
         &self,
         caller: &KeyRecord,
         case: Uuid,
@@ -116,7 +118,8 @@ impl LegalService {
 
     /// Lifts the ban on a file, for an officer of the case that imposed it; for any legal officer if that is not
     /// known. Who did it and why is logged first, as an access to the record of the case or else of the program.
-    pub(in crate::legal) async fn lift_ban(
+    #[boxed]
+    pub async fn lift_ban(
         &self,
         caller: &KeyRecord,
         sha256: Hash,
@@ -181,7 +184,8 @@ impl LegalService {
     ///
     /// # Errors
     /// As [`crate::Service::case`].
-    pub(in crate::legal) async fn messages_about_case(
+    #[boxed]
+    pub async fn messages_about_case(
         &self,
         caller: &KeyRecord,
         case: Uuid,
@@ -196,7 +200,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`] also where the caller does not handle it, or a failing store or vault.
-    pub(in crate::legal) async fn uses_in_case(
+    #[boxed]
+    pub async fn uses_in_case(
         &self,
         caller: &KeyRecord,
         case: Uuid,

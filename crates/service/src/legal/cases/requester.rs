@@ -18,7 +18,7 @@ use attestry_store::legal::{CaseRecord, ConcernedSubmission};
 use uuid::Uuid;
 
 use super::{marks::normal, rules_of};
-use crate::{ServiceError, identity::members::PersonProfile, legal::LegalService};
+use crate::{ServiceError, boxed, identity::members::PersonProfile, legal::LegalService};
 
 /// Public class of the grounds on which people ask for their data to be erased.
 const PERSONAL_DATA: &str = "personal-data";
@@ -87,7 +87,8 @@ impl Sender {
 
 impl LegalService {
     /// The contractors of a case about personal data who are not erased; none on other grounds.
-    pub(in crate::legal) async fn contractors_in(
+    #[boxed]
+    pub async fn contractors_in(
         &self,
         record: &CaseRecord,
     ) -> Result<Vec<Contractor>, ServiceError> {

@@ -21,7 +21,7 @@ use uuid::Uuid;
 
 use super::{claimant::fields_of, rules_of, said::StepTold, tell::CaseClock, unruled};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::authorize::Action,
     legal::LegalService,
     notifications::{members::link_in, outbox::Recipient},
@@ -88,7 +88,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`], [`ServiceError::Forbidden`], or a failing store or vault.
-    pub(in crate::legal) async fn cases_about(
+    #[boxed]
+    pub async fn cases_about(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -105,7 +106,8 @@ impl LegalService {
     }
 
     /// The paths of the files that a case lists in one of the caller's submissions; `None` if it lists the whole submission.
-    pub(in crate::legal) async fn own_files_in_case(
+    #[boxed]
+    pub async fn own_files_in_case(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -185,7 +187,8 @@ impl LegalService {
     }
 
     /// Submissions that a case concerns whose contractor has no known e-mail address: an officer has to tell them.
-    pub(in crate::legal) async fn without_address(
+    #[boxed]
+    pub async fn without_address(
         &self,
         concerned: &[ConcernedSubmission],
     ) -> Result<Vec<Uuid>, ServiceError> {

@@ -28,7 +28,7 @@ use super::{
     marks::AlikeCase, rules_of, state_of, step::times_of, unruled,
 };
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         case_access::OPERATIONS,
@@ -168,11 +168,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::NotFound`], or a failing store or vault.
-    pub(in crate::legal) async fn case(
-        &self,
-        caller: &KeyRecord,
-        case: Uuid,
-    ) -> Result<CaseTold, ServiceError> {
+    #[boxed]
+    pub async fn case(&self, caller: &KeyRecord, case: Uuid) -> Result<CaseTold, ServiceError> {
         let record = self.case_for(caller, case).await?;
         let concerned = self.concerned_by(case).await?;
         // Once some of its files are erased, the list is what it was only in the case's own records.
@@ -220,7 +217,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(in crate::legal) async fn cases(
+    #[boxed]
+    pub async fn cases(
         &self,
         caller: &KeyRecord,
         before: LeafIndex,
@@ -251,7 +249,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(in crate::legal) async fn board_of_cases(
+    #[boxed]
+    pub async fn board_of_cases(
         &self,
         caller: &KeyRecord,
         before: LeafIndex,
@@ -265,7 +264,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`] or a failing store.
-    pub(in crate::legal) async fn open_cases(
+    #[boxed]
+    pub async fn open_cases(
         &self,
         caller: &KeyRecord,
         from: usize,
@@ -280,7 +280,8 @@ impl LegalService {
     }
 
     /// The next deadline of each open case, in Unix seconds.
-    pub(in crate::legal) async fn next_deadlines(
+    #[boxed]
+    pub async fn next_deadlines(
         &self,
         caller: &KeyRecord,
     ) -> Result<Vec<Option<i64>>, ServiceError> {
@@ -334,10 +335,8 @@ impl LegalService {
     ///
     /// # Errors
     /// A failing store.
-    pub(in crate::legal) async fn public_cases(
-        &self,
-        before: LeafIndex,
-    ) -> Result<Vec<PublicCase>, ServiceError> {
+    #[boxed]
+    pub async fn public_cases(&self, before: LeafIndex) -> Result<Vec<PublicCase>, ServiceError> {
         let records = self.kernel.ledger.legal().cases(None, before, CASES_MAX).await?;
         let mut shown = Vec::with_capacity(records.len());
         for record in &records {

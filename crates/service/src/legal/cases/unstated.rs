@@ -10,7 +10,7 @@ use attestry_store::legal::CaseRecord;
 use uuid::Uuid;
 
 use super::claimant::Answer;
-use crate::{ServiceError, kernel::case_access::no_case, legal::LegalService};
+use crate::{ServiceError, boxed, kernel::case_access::no_case, legal::LegalService};
 
 impl LegalService {
     /// Stores something small for a case, which the next statement names.
@@ -41,7 +41,8 @@ impl LegalService {
     ///
     /// # Errors
     /// A failing store.
-    pub(in crate::legal) async fn destroy_unstated(&self) -> Result<(), ServiceError> {
+    #[boxed]
+    pub async fn destroy_unstated(&self) -> Result<(), ServiceError> {
         let mut noted: BTreeMap<Uuid, Vec<Hash>> = BTreeMap::new();
         for (case, sha256) in self.kernel.ledger.parties().unstated().await? {
             noted.entry(case).or_default().push(sha256);

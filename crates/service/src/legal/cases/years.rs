@@ -9,7 +9,7 @@ use chrono::{DateTime, Datelike as _};
 use tokio::time::Instant;
 
 use super::rules_of;
-use crate::{ServiceError, legal::LegalService};
+use crate::{ServiceError, boxed, legal::LegalService};
 
 /// Cases in one question.
 const PAGE: u32 = 1_000;
@@ -57,9 +57,8 @@ impl LegalService {
     ///
     /// # Errors
     /// A failing store.
-    pub(in crate::legal) async fn years_of_cases(
-        &self,
-    ) -> Result<Arc<Vec<YearOfCases>>, ServiceError> {
+    #[boxed]
+    pub async fn years_of_cases(&self) -> Result<Arc<Vec<YearOfCases>>, ServiceError> {
         let mut counted = self.counted_cases.lock().await;
         if let Some((at, years)) = &counted.years
             && at.elapsed() < COUNTED_EVERY
@@ -75,7 +74,8 @@ impl LegalService {
     ///
     /// # Errors
     /// A failing store.
-    pub(in crate::legal) async fn overdue_cases(&self) -> Result<usize, ServiceError> {
+    #[boxed]
+    pub async fn overdue_cases(&self) -> Result<usize, ServiceError> {
         let mut counted = self.counted_cases.lock().await;
         let now = self.kernel.now();
         if let Some((at, overdue)) = counted.overdue

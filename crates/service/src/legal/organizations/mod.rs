@@ -25,7 +25,7 @@ use uuid::Uuid;
 
 use super::{LegalService, holds::programs_of};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     intake::organizations::Registry,
     kernel::own_ids::REFUSED_FILES,
     kernel::{
@@ -112,7 +112,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], or a failing store or vault.
-    pub(super) async fn organizations(
+    #[boxed]
+    pub async fn organizations(
         &self,
         officer: &KeyRecord,
     ) -> Result<Vec<OrganizationInfo>, ServiceError> {
@@ -134,7 +135,8 @@ impl LegalService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`]; [`ServiceError::Malformed`], with nothing changed; or a failing store, vault, journal or log.
-    pub(super) async fn change_organizations(
+    #[boxed]
+    pub async fn change_organizations(
         &self,
         officer: &KeyRecord,
         changes: Vec<OrganizationChange>,

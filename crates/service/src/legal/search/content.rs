@@ -22,7 +22,7 @@ use uuid::Uuid;
 
 use super::{FoundItems, LookedFor, ReaderFailure, Searched, query::alternatives};
 use crate::{
-    Rejection, ServiceError,
+    Rejection, ServiceError, boxed,
     intake::{reader::Reader, sketch::Sketch, words::words},
     kernel::{access::Stated, authorize::Action},
     legal::LegalService,
@@ -139,7 +139,8 @@ impl LegalService {
     ///
     /// # Errors
     /// Those of [`Self::search_sealed`].
-    pub(in crate::legal) async fn search_content(
+    #[boxed]
+    pub async fn search_content(
         &self,
         officer: &KeyRecord,
         looked_for: &LookedFor,
@@ -150,7 +151,8 @@ impl LegalService {
     }
 
     /// The same, if asked only among submissions under a legal hold.
-    pub(in crate::legal) async fn search_content_among(
+    #[boxed]
+    pub async fn search_content_among(
         &self,
         officer: &KeyRecord,
         (looked_for, is_held): (&LookedFor, bool),

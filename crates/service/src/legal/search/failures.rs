@@ -8,7 +8,7 @@ use uuid::Uuid;
 
 use super::find::UNREAD_LISTED;
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     intake::reread::{FailedFile, Reread},
     kernel::{access::Stated, authorize::Action},
     legal::{LegalService, inventory::ItemKind},
@@ -31,7 +31,8 @@ pub struct ReaderFailure {
 impl LegalService {
     /// The newest failed files that the officer may read, in one program or in all. Their names are content, so each
     /// submission and draft among them is logged as viewed.
-    pub(in crate::legal) async fn reader_failures(
+    #[boxed]
+    pub async fn reader_failures(
         &self,
         officer: &KeyRecord,
         program: Option<&str>,
@@ -67,11 +68,8 @@ impl LegalService {
 
     /// Forgets the reader's failures on a submission, a draft or the attachments of a case, which are then read again.
     /// Officers of `operations` may do so for whatever their searches find, but learn only of files that they may read.
-    pub(in crate::legal) async fn reread(
-        &self,
-        caller: &KeyRecord,
-        id: Uuid,
-    ) -> Result<Reread, ServiceError> {
+    #[boxed]
+    pub async fn reread(&self, caller: &KeyRecord, id: Uuid) -> Result<Reread, ServiceError> {
         let without_files = |reread| Reread { files: Vec::new(), ..reread };
         let unknown = match self.kernel.submission_for(caller, Action::ReadContent, id).await {
             Ok((record, _)) => return self.intake.reread(&record).await,

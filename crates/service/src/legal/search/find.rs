@@ -30,7 +30,7 @@ use super::{
     query::{alternatives, require_words},
 };
 use crate::{
-    Rejection, ServiceError,
+    Rejection, ServiceError, boxed,
     intake::{patterns::Matches, sketch::Sketch},
     kernel::{
         access::Stated,
@@ -169,7 +169,8 @@ impl LegalService {
     /// [`ServiceError::Forbidden`] for others than legal officers, [`ServiceError::PurposeMissing`],
     /// [`ServiceError::Malformed`] where nothing is looked for, [`ServiceError::Busy`] if others read long lists of
     /// files, or a failing store, vault or log.
-    pub(in crate::legal) async fn search_sealed(
+    #[boxed]
+    pub async fn search_sealed(
         &self,
         officer: &KeyRecord,
         looked_for: &LookedFor,
@@ -179,7 +180,8 @@ impl LegalService {
     }
 
     /// The same, if asked only among work under a legal hold, for which [`LookedFor`] has no word.
-    pub(in crate::legal) async fn search_sealed_among(
+    #[boxed]
+    pub async fn search_sealed_among(
         &self,
         officer: &KeyRecord,
         criteria: (&LookedFor, bool),

@@ -25,11 +25,12 @@ pub use self::{
     items::{FoundItem, FoundItems},
 };
 use super::LegalService;
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 impl LegalService {
     /// Indexes the next page of the log; answers whether there is more.
-    pub(in crate::legal) async fn follow_log(&self) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn follow_log(&self) -> Result<bool, ServiceError> {
         self.intake.follow_log().await
     }
 }

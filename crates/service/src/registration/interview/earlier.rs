@@ -8,7 +8,7 @@ use attestry_store::ledger::{KeyRecord, SubmissionRecord};
 use uuid::Uuid;
 
 use crate::{
-    ServiceError, clearance::review::Sides, kernel::authorize::Action,
+    ServiceError, boxed, clearance::review::Sides, kernel::authorize::Action,
     registration::RegistrationService,
 };
 
@@ -33,7 +33,8 @@ impl RegistrationService {
     ///
     /// # Errors
     /// Those of [`crate::Service::submission_for`], [`ServiceError::Locked`].
-    pub(in crate::registration) async fn amendable(
+    #[boxed]
+    pub async fn amendable(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -59,7 +60,8 @@ impl RegistrationService {
     ///
     /// # Errors
     /// Those of [`Self::amendable`], and of [`crate::Service::writable_submission`] for a new one.
-    pub(in crate::registration) async fn newest_about(
+    #[boxed]
+    pub async fn newest_about(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -90,7 +92,8 @@ impl RegistrationService {
     ///
     /// # Errors
     /// Those of [`Self::amendable`], [`ServiceError::Busy`], or a failing vault.
-    pub(in crate::registration) async fn said_before(
+    #[boxed]
+    pub async fn said_before(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -117,7 +120,8 @@ impl RegistrationService {
     ///
     /// # Errors
     /// Those of [`crate::Service::submission_for`], or a failing vault.
-    pub(in crate::registration) async fn signed_last(
+    #[boxed]
+    pub async fn signed_last(
         &self,
         caller: &KeyRecord,
         submission: Uuid,
@@ -126,7 +130,8 @@ impl RegistrationService {
     }
 
     /// As [`Self::signed_last`], with the members of the envelope that hold placeholders.
-    pub(in crate::registration) async fn last_envelope(
+    #[boxed]
+    pub async fn last_envelope(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

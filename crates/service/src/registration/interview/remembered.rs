@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 use super::{questions::Interview, recall::replies_of};
 use crate::{
-    Rejection, ServiceError,
+    Rejection, ServiceError, boxed,
     kernel::{authorize::Action, read::no_submission, statements::StatementsAbout},
     registration::{RegistrationService, envelopes::DEFAULT_LOCALE},
 };
@@ -38,10 +38,8 @@ impl RegistrationService {
     }
 
     /// The caller's answers in earlier submissions that they may read and have not withdrawn.
-    pub(in crate::registration) async fn remembered(
-        &self,
-        caller: &KeyRecord,
-    ) -> Result<Remembered, ServiceError> {
+    #[boxed]
+    pub async fn remembered(&self, caller: &KeyRecord) -> Result<Remembered, ServiceError> {
         let interview = self.interview(caller)?;
         let mut records =
             self.kernel.own_submissions(caller, LeafIndex(u64::MAX), SUBMISSIONS_READ).await?;
@@ -62,7 +60,8 @@ impl RegistrationService {
 
     /// The titles of those submissions that have one and whose content the caller may read. A title is a label for lists, so
     /// reading it is not logged as an access.
-    pub(in crate::registration) async fn submission_titles(
+    #[boxed]
+    pub async fn submission_titles(
         &self,
         caller: &KeyRecord,
         submissions: &[Uuid],
@@ -82,7 +81,8 @@ impl RegistrationService {
     }
 
     /// The caller's newest attestations about a submission of their own, with position and leaf hash, in the order of the log.
-    pub(in crate::registration) async fn own_attestations(
+    #[boxed]
+    pub async fn own_attestations(
         &self,
         caller: &KeyRecord,
         submission: Uuid,

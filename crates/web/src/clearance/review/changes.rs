@@ -87,7 +87,7 @@ pub(crate) async fn show(
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let caller = &member.caller;
-    let compared = app.service.compare_files(&caller.key, id, &stated(caller)).await?;
+    let compared = app.service.clearance.compare_files(&caller.key, id, &stated(caller)).await?;
     let is_busy = compared.is_none();
     let (since_review, sides) = compared.map_or((None, None), |it| (it.since_review, it.sides));
     let since_review = since_review.map(|sides| {

@@ -74,7 +74,8 @@ impl Opened {
         with_pages: bool,
     ) -> Result<Self, Problem> {
         let stated = stated(caller);
-        let shown = app.service.show_file(&caller.key, id, sha256, &stated, with_pages).await?;
+        let shown =
+            app.service.clearance.show_file(&caller.key, id, sha256, &stated, with_pages).await?;
         Ok(Self {
             id: id.to_string(),
             sha256: sha256.to_hex(),
@@ -161,8 +162,9 @@ pub(crate) async fn show(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let (caller, purpose) = (&member.caller, purpose(&member.caller).as_str());
     let file = Opened::of(&app, caller, (id, sha256), "", pages).await?;
-    let (record, _) = app.service.submission_for(&caller.key, Action::ReadContent, id).await?;
-    let is_own = app.service.is_theirs(&caller.key, &record).await?;
+    let (record, _) =
+        app.service.kernel.submission_for(&caller.key, Action::ReadContent, id).await?;
+    let is_own = app.service.kernel.is_theirs(&caller.key, &record).await?;
     Ok(f.show(&FilePage { f: &f, purpose, is_own, file }))
 }
 
@@ -210,7 +212,7 @@ pub(crate) async fn picture(
     let (id, sha256) = (submission_id(&id)?, digest(&sha256)?);
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let caller = &member.caller;
-    let png = app.service.picture(&caller.key, id, sha256, &stated(caller)).await?;
+    let png = app.service.clearance.picture(&caller.key, id, sha256, &stated(caller)).await?;
     pixels(png)
 }
 
@@ -226,7 +228,7 @@ pub(crate) async fn page(
     let number = number.ok_or_else(|| Problem::not_found("there is no such page"))?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let caller = &member.caller;
-    pixels(app.service.page(&caller.key, id, sha256, number, &stated(caller)).await?)
+    pixels(app.service.clearance.page(&caller.key, id, sha256, number, &stated(caller)).await?)
 }
 
 /// Nothing that could act, nor be kept.

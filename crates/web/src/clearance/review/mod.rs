@@ -199,12 +199,12 @@ pub(crate) async fn show(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let (caller, typed) = (&member.caller, Typed::default());
     if arrival.take {
-        app.service.claim_review(&caller.key, id, true).await?;
+        app.service.clearance.claim_review(&caller.key, id, true).await?;
         // Reloading the page must not take it over again.
         return Ok(Redirect::to(f.path()).into_response());
     }
     let names = if query.names && app.service.has_name_model() {
-        Some(app.service.names_for_review(&caller.key, id, &stated(caller)).await?)
+        Some(app.service.clearance.names_for_review(&caller.key, id, &stated(caller)).await?)
     } else {
         None
     };
@@ -271,7 +271,7 @@ async fn is_confirmed(
         && typed.is("csrf_token", f.csrf_token())
         && typed.filled("finding").is_none()
         && certification(app).is_some_and(|text| typed.is("confirmed", &text.sha256))
-        && is_unflagged(&app.service.obstacles(&caller.key, id).await?))
+        && is_unflagged(&app.service.clearance.obstacles(&caller.key, id).await?))
 }
 
 /// Whether the flags allow accepting with one click. A named client does not block, but must not pass unnoticed.
@@ -281,7 +281,7 @@ fn is_unflagged(obstacles: &Obstacles) -> bool {
 
 /// Claims the submission if the caller can review it. Returns until when another reviewer has it.
 async fn claim(app: &AppState, caller: &Caller, id: Uuid) -> Result<Option<i64>, Problem> {
-    match app.service.claim_review(&caller.key, id, false).await {
+    match app.service.clearance.claim_review(&caller.key, id, false).await {
         Err(ServiceError::Forbidden(_)) => Ok(None),
         claimed => Ok(claimed?),
     }
@@ -296,12 +296,12 @@ async fn page<'a>(
 ) -> Result<ReviewPage<'a>, Problem> {
     let (service, key) = (&app.service, &caller.key);
     // Long file lists are in memory for one call at a time, so flags come before them.
-    let obstacles = service.obstacles(key, id).await?;
-    let decided = decisions::Decided::from(service.decisions(key, id).await?);
-    let (told, kinds) = service.open_review(key, id, &stated(caller)).await?;
+    let obstacles = service.clearance.obstacles(key, id).await?;
+    let decided = decisions::Decided::from(service.intake.decisions(key, id).await?);
+    let (told, kinds) = service.clearance.open_review(key, id, &stated(caller)).await?;
     let sides: Vec<Side> = told.sides.iter().map(|manifest| side(manifest, from)).collect();
     let viewed = view::files(&told.sides, told.scan.as_ref(), &kinds, from);
-    let task = service.check_task(id, &told.sides).await?;
+    let task = service.intake.check_task(id, &told.sides).await?;
     drop(told.sides);
     let listed =
         sides.iter().flat_map(|side| &side.files).map(|file| file.sha256.clone()).collect();
@@ -309,11 +309,13 @@ async fn page<'a>(
 
     let claimed_until = claim(app, caller, id).await?;
     let is_free = claimed_until.is_none();
-    let may_accept = is_free && service.submission_for(key, Action::Review, id).await.is_ok();
-    let may_send_back = is_free && service.submission_for(key, Action::SendBack, id).await.is_ok();
+    let may_accept =
+        is_free && service.kernel.submission_for(key, Action::Review, id).await.is_ok();
+    let may_send_back =
+        is_free && service.kernel.submission_for(key, Action::SendBack, id).await.is_ok();
     let open = obstacles.raised.iter().filter(|it| it.blocks() && it.flag.needs_waiver());
     let mut waivable: Vec<Flag> = open.map(|it| it.flag).collect();
-    if !waivable.is_empty() && service.waivable(key, id).await.is_err() {
+    if !waivable.is_empty() && service.clearance.waivable(key, id).await.is_err() {
         waivable.clear();
     }
     let mut ids = vec![id];
@@ -350,7 +352,7 @@ async fn page<'a>(
         statements,
         scan,
         is_undecided: decided.undecided.total + decided.unknown.total > 0
-            && service.requires_decisions(&told.record.program).await?,
+            && service.intake.requires_decisions(&told.record.program).await?,
         decided,
         routine: certification(app).filter(|_| is_routine),
         titles,

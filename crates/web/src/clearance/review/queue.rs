@@ -87,9 +87,12 @@ pub(crate) async fn list(
     let asked = FILTERS.into_iter().find(|(word, _)| which.show.as_deref() == Some(*word));
     let (shown, filter) = asked.unwrap_or(FILTERS[0]);
     let before = LeafIndex(which.before.unwrap_or(u64::MAX));
-    let again = |before, limit| app.service.due_second_review(key, &key.program, before, limit);
+    let again =
+        |before, limit| app.service.clearance.due_second_review(key, &key.program, before, limit);
     let mut records = match filter {
-        Filter::Status(status) => app.service.work_by_status(key, status, before, SUBMISSIONS + 1),
+        Filter::Status(status) => {
+            app.service.identity.work_by_status(key, status, before, SUBMISSIONS + 1)
+        }
         Filter::SecondReview => again(before, SUBMISSIONS + 1),
     }
     .await?;
@@ -102,13 +105,13 @@ pub(crate) async fn list(
     let (ids, opened): (Vec<Uuid>, Vec<LeafIndex>) =
         records.iter().map(|record| (record.id, record.opened)).unzip();
     let names = SubmissionNames::load(&app, &f, &ids).await?;
-    let claimed = app.service.claimed_by_others(key).await?;
+    let claimed = app.service.clearance.claimed_by_others(key).await?;
     let ledger = app.service.ledger();
     let times = ledger.committed_at(&opened).await.map_err(ServiceError::from)?;
     let (mut counted, mut oldest) = (Vec::new(), None);
     for (word, filter) in filters.copied().collect::<Vec<_>>() {
         let found = match filter {
-            Filter::Status(status) => Some(app.service.work_count(key, status).await?),
+            Filter::Status(status) => Some(app.service.identity.work_count(key, status).await?),
             Filter::SecondReview => None,
         };
         oldest = oldest.or(found.and_then(|it| it.oldest).filter(|_| word == "waiting"));
@@ -119,14 +122,14 @@ pub(crate) async fn list(
     let late_before = app.service.now() - STUCK_AFTER_DAYS * 24 * 3600;
     let mut rows = Vec::with_capacity(records.len());
     for (record, time) in records.iter().zip(times) {
-        let manifests = app.service.current_manifests(record.id).await?;
+        let manifests = app.service.intake.current_manifests(record.id).await?;
         let state = status(&app, record).await?;
         rows.push(Row {
             id: record.id,
             name: names.of(record.id),
             state,
             flags: match state {
-                "attested" => app.service.flags_in_queue(key, record.id).await?,
+                "attested" => app.service.clearance.flags_in_queue(key, record.id).await?,
                 _ => None,
             },
             opened: f.time(time.unwrap_or(0).div_euclid(1000)),
@@ -165,10 +168,11 @@ pub(crate) async fn next(
     Query(After { after, signed }): Query<After>,
 ) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let place = match (app.service.claim_next_review(&member.caller.key, after).await?, signed) {
-        (Some(id), true) => format!("/review/{id}?signed=true"),
-        (Some(id), false) => format!("/review/{id}"),
-        (None, _) => format!("/review?exhausted=true&signed={signed}"),
-    };
+    let place =
+        match (app.service.clearance.claim_next_review(&member.caller.key, after).await?, signed) {
+            (Some(id), true) => format!("/review/{id}?signed=true"),
+            (Some(id), false) => format!("/review/{id}"),
+            (None, _) => format!("/review?exhausted=true&signed={signed}"),
+        };
     Ok(Redirect::to(&place).into_response())
 }

@@ -46,7 +46,7 @@ async fn waiver(app: &AppState, key: &KeyRecord, body: Review) -> Result<Payload
     let envelope = sign::office(app, WAIVER_CLAUSES, MemberRole::Legal, &[])?;
     let payload = Official::new(sign::salt(), envelope, body);
     let payload = payload.map_err(Problem::invalid_payload)?.into();
-    app.service.detailed().would_take(key, &payload).await?;
+    app.service.registration.would_take(key, &payload).await?;
     Ok(payload)
 }
 

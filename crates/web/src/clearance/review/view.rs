@@ -70,5 +70,7 @@ pub(crate) async fn show(
     let targets = serde_json::from_str(render.as_deref().unwrap_or("[]"))
         .map_err(|_| Problem::malformed("render must be a JSON array of IDs with page numbers"))?;
     let caller = &member.caller;
-    Ok(respond(app.service.view_file(&caller.key, id, sha256, targets, &stated(caller)).await?))
+    Ok(respond(
+        app.service.clearance.view_file(&caller.key, id, sha256, targets, &stated(caller)).await?,
+    ))
 }

@@ -53,7 +53,7 @@ pub(super) async fn set(State(app): App, f: Frame, act: Act) -> Result<Response,
     let Act { key, typed } = &act;
     let recipient = typed.filled("recipient").map(parse_thumbprint).transpose()?;
     let text = typed.filled("text").map(|_| typed.get("text"));
-    match app.service.set_agreement(key, &key.program, recipient, text).await {
+    match app.service.releases.set_agreement(key, &key.program, recipient, text).await {
         Ok(_) => {
             let whose = recipient.map(|key| format!("?recipient={key}")).unwrap_or_default();
             Ok(Redirect::to(&format!("/program/agreement{whose}")).into_response())
@@ -76,7 +76,7 @@ async fn page(
             (Party::Recipient(record.key.thumbprint()), Some(member_of(&record, profile)))
         }
     };
-    let in_force = match app.service.agreement(key, &key.program, party).await {
+    let in_force = match app.service.releases.agreement(key, &key.program, party).await {
         Err(ServiceError::NotFound { what: "agreement", .. }) => None,
         told => Some(told?),
     };

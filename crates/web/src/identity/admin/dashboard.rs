@@ -87,11 +87,11 @@ pub(super) async fn show(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
     let program = which.program.as_deref().unwrap_or_else(|| default_program(&app, key));
-    let progress = app.service.progress(key, program).await?;
-    let last_backup = app.service.last_backup(key).await?;
+    let progress = app.service.identity.progress(key, program).await?;
+    let last_backup = app.service.audit.last_backup(key).await?;
     let is_backed_up = installation::backups(last_backup, app.service.now()).is_ok();
     let is_own = program == key.program;
-    let lost_keys = if is_own { app.service.recoveries(key).await?.len() } else { 0 };
+    let lost_keys = if is_own { app.service.identity.recoveries(key).await?.len() } else { 0 };
     let mut checklist = checklist(&app, &progress, is_backed_up).await;
     let is_done = app.service.dual_control_since(program).await?.is_some();
     if is_done || app.service.awaits_dual_control(program).await? {
@@ -120,7 +120,7 @@ pub(super) async fn show(
         ],
         intake: IntakeChart::new(
             &f,
-            &app.service.daily_intake(key, program, IntakeChart::DAYS).await?,
+            &app.service.identity.daily_intake(key, program, IntakeChart::DAYS).await?,
         ),
         is_set_up: checklist.iter().all(|check| check.is_done),
         checklist,

@@ -52,7 +52,7 @@ pub(super) async fn show(
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
     // One more than is shown tells whether there is another page.
-    let mut told = app.service.coming_due(key, &key.program, page.after, DUE + 1).await?;
+    let mut told = app.service.legal.coming_due(key, &key.program, page.after, DUE + 1).await?;
     let has_more = told.due.len() > DUE as usize;
     told.due.truncate(DUE as usize);
     let more = told.due.last().filter(|_| has_more).map(|(last, _)| last.submission);

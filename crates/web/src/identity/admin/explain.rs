@@ -103,7 +103,7 @@ async fn answer(
     };
     let question = request.question()?;
     let Explained { policy, explanation, situation } =
-        app.service.explain_decision(key, &question).await?;
+        app.service.kernel.explain_decision(key, &question).await?;
     Ok(ExplainAnswer::new(policy, &explanation, situation))
 }
 

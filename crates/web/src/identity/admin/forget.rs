@@ -57,7 +57,7 @@ pub(super) async fn forget(
         return page(&app, &f, &thumbprint, Some(trouble)).await;
     }
     let key = parse_thumbprint(&thumbprint)?;
-    match app.service.forget_member(&act.key, key).await {
+    match app.service.legal.forget_member(&act.key, key).await {
         Ok(()) => Ok(Redirect::to(&format!("/program/members/{key}")).into_response()),
         Err(held @ (ServiceError::OwnerOnHold | ServiceError::Malformed { .. })) => {
             page(&app, &f, &thumbprint, Some(held.into())).await
@@ -82,7 +82,7 @@ async fn page(
     let key = &reader.caller.key;
     let (record, profile) = find(app, key, thumbprint).await?;
     app.service.authorize(Some(key), Action::ForgetPerson, Thing::Key(&record))?;
-    if app.service.holder_of(&record).await?.is_none() {
+    if app.service.identity.holder_of(&record).await?.is_none() {
         return Err(Problem::not_found("nobody knows who holds this key"));
     }
     let status = status_of(trouble.as_ref());

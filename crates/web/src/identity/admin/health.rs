@@ -96,7 +96,7 @@ pub(super) async fn show(
     f: Frame,
 ) -> Result<Response, Problem> {
     let may_read = may_read(&app, &f);
-    let growth = if may_read { app.service.growth(DAYS).await? } else { Vec::new() };
+    let growth = if may_read { app.service.audit.growth(DAYS).await? } else { Vec::new() };
     let stamps = app.service.ledger().timestamps().before(TreeSize(u64::MAX), STAMPS).await;
     let stamps = stamps.map_err(ServiceError::from)?.into_iter().map(|stamp| Stamp {
         size: stamp.size.0,
@@ -109,7 +109,7 @@ pub(super) async fn show(
     let came = app.service.ledger().committed_at(&newest).await.map_err(ServiceError::from)?;
     let came_ms = came.first().copied().flatten().filter(|_| may_read);
     let (storage, needs) = storage(&app, &f).await?;
-    let witnesses = app.service.witnesses().await?;
+    let witnesses = app.service.transparency.witnesses().await?;
     let is_contradicted = witnesses.iter().any(|told| told.conflict_since.is_some());
     let witnesses = witnesses.into_iter().map(|told| Witness {
         name: told.name,
@@ -136,7 +136,7 @@ pub(super) async fn show(
 async fn storage(app: &AppState, f: &Frame) -> Result<(Storage, Vec<String>), Problem> {
     let Some(member) = f.member() else { return Ok((Storage::Hidden, Vec::new())) };
     let key = &member.caller.key;
-    let told = match app.service.storage(key).await {
+    let told = match app.service.audit.storage(key).await {
         Err(ServiceError::Forbidden(_)) => return Ok((Storage::Hidden, Vec::new())),
         told => told?,
     };

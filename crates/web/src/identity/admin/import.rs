@@ -228,7 +228,8 @@ async fn preview_of<'a>(
     let roster = read(app, file?, typed, may_read_roles).await?;
     let usable: Vec<Invitee> =
         roster.rows.iter().filter(|it| it.problem.is_none()).map(|it| it.invitee.clone()).collect();
-    let outcomes = app.service.invite_all(key, program, &roles, &usable, Mode::Preview).await?;
+    let outcomes =
+        app.service.notifications.invite_all(key, program, &roles, &usable, Mode::Preview).await?;
 
     let mut outcomes = outcomes.into_iter();
     let (mut errors, mut rows, mut has_updates) = (Vec::new(), Vec::<Line>::new(), false);
@@ -329,7 +330,11 @@ pub(super) async fn send(State(app): App, f: Frame, act: Act) -> Result<Response
     }
     let mut invited = Vec::new();
     for (roles, people) in groups.into_values() {
-        let outcomes = app.service.invite_all(key, program, &roles, &people, Mode::Invite).await?;
+        let outcomes = app
+            .service
+            .notifications
+            .invite_all(key, program, &roles, &people, Mode::Invite)
+            .await?;
         for (invitee, outcome) in people.into_iter().zip(outcomes) {
             if let Outcome::Invited(invitation) = outcome {
                 invited.push((invitee, *invitation));

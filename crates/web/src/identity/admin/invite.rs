@@ -49,7 +49,7 @@ pub(super) async fn program_choices(
     f: &Frame,
     key: &KeyRecord,
 ) -> Result<Vec<ProgramChoice>, Problem> {
-    let programs = match app.service.opened_programs(key, "", CHOICES_MAX).await {
+    let programs = match app.service.identity.opened_programs(key, "", CHOICES_MAX).await {
         Err(ServiceError::Forbidden(_)) => return Ok(Vec::new()),
         programs => programs?,
     };
@@ -138,8 +138,9 @@ pub(super) async fn send(State(app): App, f: Frame, act: Act) -> Result<Response
                 && app.service.is_mail_working()
                 && app.service.awaits_dual_control(&program).await?
             {
-                let invitation = app.service.require_invitation(&told.code).await?;
+                let invitation = app.service.identity.require_invitation(&told.code).await?;
                 app.service
+                    .notifications
                     .withhold_links(vec![Invited { code: String::new(), invitation }])
                     .await?;
                 told.link.clear();
@@ -172,7 +173,7 @@ async fn ask(
     let program = chosen.unwrap_or_else(|| default_program(app, key));
     let may_join = program != key.program
         && f.reader_name().is_some()
-        && app.service.progress(key, program).await?.administrators == 0;
+        && app.service.identity.progress(key, program).await?.administrators == 0;
     let status = status_of(trouble.as_ref());
     Ok(f.show_as(
         status,
@@ -189,7 +190,7 @@ pub(super) async fn cancel(
 ) -> Result<Response, Problem> {
     let id = Hash::from_hex(&id);
     let id = id.ok_or_else(|| Problem::not_found("there is no such invitation"))?;
-    app.service.cancel_invitation(&act.key, id).await?;
+    app.service.identity.cancel_invitation(&act.key, id).await?;
     Ok(Redirect::to("/program").into_response())
 }
 
@@ -197,7 +198,7 @@ pub(super) async fn cancel(
 pub(super) async fn join(State(app): App, act: Act) -> Result<Response, Problem> {
     let (key, program) = (&act.key, act.typed.get("program"));
     app.service.authorize(Some(key), Action::CreateProgram, Thing::Log)?;
-    let profile = match app.service.own_profile(key).await? {
+    let profile = match app.service.identity.own_profile(key).await? {
         Some(profile) if app.service.dual_control_since(program).await?.is_none() => profile,
         _ => {
             return Err(Problem::malformed(
@@ -205,7 +206,10 @@ pub(super) async fn join(State(app): App, act: Act) -> Result<Response, Problem>
             ));
         }
     };
-    let invited =
-        app.service.invite_person(key, Roles::new(vec![Role::Admin]), program, &profile).await?;
+    let invited = app
+        .service
+        .identity
+        .invite_person(key, Roles::new(vec![Role::Admin]), program, &profile)
+        .await?;
     Ok(Redirect::to(&format!("/enroll?joining#{}", invited.code)).into_response())
 }

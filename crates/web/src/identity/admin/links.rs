@@ -54,14 +54,15 @@ pub(super) async fn show(
 ) -> Result<Response, Problem> {
     let mut awaits_approval = false;
     for (_, invited) in invited.iter().filter(|(_, invited)| invited.code.is_empty()) {
-        awaits_approval =
-            awaits_approval || app.service.awaits_approval(&invited.invitation).await?;
+        awaits_approval = awaits_approval
+            || app.service.notifications.awaits_approval(&invited.invitation).await?;
     }
     let has_mail = app.service.can_send_mail();
     let is_emailed =
         has_mail && !(has_mail_failed && invited.iter().all(|(_, it)| !it.code.is_empty()));
     if is_emailed {
         app.service
+            .notifications
             .withhold_links(invited.iter().map(|(_, invited)| invited.clone()).collect())
             .await?;
     }
@@ -122,7 +123,7 @@ pub(super) async fn resend(
     let id =
         Hash::from_hex(&id).ok_or_else(|| Problem::not_found("there is no such invitation"))?;
     let program = act.typed.filled("program").unwrap_or(&act.key.program);
-    let resent = app.service.resend_invitation(&act.key, program, id).await?;
+    let resent = app.service.notifications.resend_invitation(&act.key, program, id).await?;
     show(&app, &f, program, resent, false).await
 }
 
@@ -133,6 +134,6 @@ pub(super) async fn resend_expired(
     act: Act,
 ) -> Result<Response, Problem> {
     let program = act.typed.filled("program").unwrap_or(&act.key.program);
-    let resent = app.service.resend_expired(&act.key, program).await?;
+    let resent = app.service.notifications.resend_expired(&act.key, program).await?;
     show(&app, &f, program, resent, false).await
 }

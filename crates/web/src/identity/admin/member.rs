@@ -91,18 +91,19 @@ pub(super) async fn find(
     thumbprint: &str,
 ) -> Result<(KeyRecord, Option<PersonProfile>), Problem> {
     let missing = || Problem::not_found("no member has this key");
-    let record = match app.service.key(parse_thumbprint(thumbprint)?).await {
+    let record = match app.service.kernel.key(parse_thumbprint(thumbprint)?).await {
         Err(ServiceError::UnknownKey { .. }) => return Err(missing()),
         record => record?,
     };
     // A position enrols one key, so this is the member.
-    let mut found = app.service.members(reader, &record.program, record.enrolled, 1).await?;
+    let mut found =
+        app.service.identity.members(reader, &record.program, record.enrolled, 1).await?;
     found.pop().ok_or_else(missing)
 }
 
 /// Whether whoever has or had a key goes on with another one.
 async fn has_another(app: &AppState, record: &KeyRecord) -> Result<bool, Problem> {
-    let Some(person) = app.service.holder_of(record).await? else { return Ok(false) };
+    let Some(person) = app.service.identity.holder_of(record).await? else { return Ok(false) };
     let keys = app.service.ledger().people().keys_of(person).await.map_err(ServiceError::from)?;
     let is_another = |it: &KeyRecord| it.revoked.is_none() && it.program == record.program;
     Ok(keys.iter().any(|it| is_another(it) && it.enrolled != record.enrolled))
@@ -135,12 +136,12 @@ async fn page(
             may_invite: has_ended
                 && !has_another
                 && may(Action::Invite, Thing::Program(&record.program)),
-            may_forget: app.service.holder_of(&record).await?.is_some()
+            may_forget: app.service.identity.holder_of(&record).await?.is_some()
                 && may(Action::ForgetPerson, Thing::Key(&record)),
             may_set_terms: !has_ended
                 && record.roles.contains(Role::Consumer)
                 && may(Action::SetAgreement, Thing::Program(&record.program)),
-            exportable: app.service.holder_of(&record).await?.filter(|_| f.is_officer()),
+            exportable: app.service.identity.holder_of(&record).await?.filter(|_| f.is_officer()),
             is_own: record.key.thumbprint() == key.key.thumbprint(),
             owes_deletion,
             reasons: RevocationReason::ALL,

@@ -83,7 +83,7 @@ async fn page(app: &AppState, f: &Frame, asked: &Asked) -> Result<Response, Prob
         Some(list) => list,
         None => ("", "people-search", Filter::Matching(&query)),
     };
-    let people = app.service.find_people(&member.caller.key, filter).await?;
+    let people = app.service.identity.find_people(&member.caller.key, filter).await?;
     let (total, from) = (people.len(), asked.from);
     Ok(f.show(&PeoplePage {
         f,

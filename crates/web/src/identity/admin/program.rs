@@ -127,16 +127,19 @@ pub(super) async fn show(
     let may = |action| app.service.authorize(Some(key), action, Thing::Program(program)).is_ok();
     let may_invite = may(Action::Invite);
     let after = page.invited.map(|digest| digest.0);
-    let invited =
-        if may_invite { app.service.invited(key, after, INVITATIONS).await? } else { Vec::new() };
+    let invited = if may_invite {
+        app.service.identity.invited(key, after, INVITATIONS).await?
+    } else {
+        Vec::new()
+    };
     let may_open = app.service.authorize(Some(key), Action::CreateProgram, Thing::Log).is_ok();
     let opened = if may_open {
-        app.service.opened_programs(key, &page.after, OPENED).await?
+        app.service.identity.opened_programs(key, &page.after, OPENED).await?
     } else {
         Vec::new()
     };
     let lost_keys = if is_named { lost_keys(&app, key).await? } else { Vec::new() };
-    let allows_originals = app.service.allows_originals(program).await?;
+    let allows_originals = app.service.identity.allows_originals(program).await?;
     let last_opened = opened.get(OPENED as usize - 1).map(|last| last.name.clone());
     let opened = opened.into_iter().map(|it| Opened { name: it.name, since: f.time(it.opened_at) });
     Ok(f.show(&ProgramPage {
@@ -155,12 +158,12 @@ pub(super) async fn show(
         may_invite,
         may_release: may(Action::CreateRelease),
         may_open,
-        lacks_notice_officer: may_open && app.service.lacks_notice_officer().await?,
+        lacks_notice_officer: may_open && app.service.legal.lacks_notice_officer().await?,
         may_set_retention: may(Action::SetRetention),
         allows_originals,
-        requires_decisions: app.service.requires_decisions(program).await?,
+        requires_decisions: app.service.intake.requires_decisions(program).await?,
         sign_in: if is_named {
-            app.service.sign_in_status(key, program).await?
+            app.service.identity.sign_in_status(key, program).await?
         } else {
             SignInStatus::default()
         },
@@ -179,9 +182,13 @@ async fn members(
     reader: &KeyRecord,
     from: LeafIndex,
 ) -> Result<(Keys, bool), Problem> {
-    match app.service.members(reader, &reader.program, from, MEMBERS).await {
+    match app.service.identity.members(reader, &reader.program, from, MEMBERS).await {
         Err(ServiceError::Forbidden(_)) => {
-            let keys = app.service.keys_of_program(reader, &reader.program, from, MEMBERS).await?;
+            let keys = app
+                .service
+                .identity
+                .keys_of_program(reader, &reader.program, from, MEMBERS)
+                .await?;
             Ok((keys.into_iter().map(|key| (key, None)).collect(), false))
         }
         members => Ok((members?, true)),
@@ -189,14 +196,14 @@ async fn members(
 }
 
 async fn lost_keys(app: &AppState, reader: &KeyRecord) -> Result<Vec<(String, String)>, Problem> {
-    let requests = app.service.recoveries(reader).await?;
+    let requests = app.service.identity.recoveries(reader).await?;
     let keys = requests.iter().map(|request| request.lost).collect();
-    let holders = app.service.holders(reader, keys).await?;
+    let holders = app.service.identity.holders(reader, keys).await?;
     Ok(holders.into_iter().map(|(key, person)| (key.to_string(), person.name)).collect())
 }
 
 async fn terms(app: &AppState, key: &KeyRecord) -> Result<Option<Terms>, Problem> {
-    let seen = app.service.programs(key, "", PROGRAMS).await?;
+    let seen = app.service.identity.programs(key, "", PROGRAMS).await?;
     let own = seen.into_iter().find(|(record, _)| record.name == key.program);
     Ok(own.map(|(record, profile)| terms_of(record, profile.unwrap_or_default())))
 }

@@ -141,7 +141,8 @@ async fn preview_or_create(
             return Ok(Redirect::to(&format!("/releases/{}", release.said.version)).into_response());
         }
     }
-    let preview = app.service.preview_release(&key, &key.program, answers.release()).await?;
+    let preview =
+        app.service.releases.preview_release(&key, &key.program, answers.release()).await?;
     let status = if creates { StatusCode::CONFLICT } else { StatusCode::OK };
     Ok(f.show_as(status, Kept::No, &PreviewPage { f, typed, preview, has_changed: creates }))
 }
@@ -155,8 +156,10 @@ async fn create(
 ) -> Result<Option<ReleaseTold>, ServiceError> {
     let (program, new) = (&key.program, answers.release());
     match previewed {
-        Some(members) => service.create_previewed_release(&key, program, new, members).await,
-        None => Ok(Some(service.create_release(&key, program, new).await?.0)),
+        Some(members) => {
+            service.releases.create_previewed_release(&key, program, new, members).await
+        }
+        None => Ok(Some(service.releases.create_release(&key, program, new).await?.0)),
     }
 }
 

@@ -79,7 +79,7 @@ impl Lost {
     async fn find(app: &AppState, officer: &KeyRecord, lost: &str) -> Result<Self, Problem> {
         let (record, profile) = find(app, officer, lost).await?;
         app.service.authorize(Some(officer), Action::ApproveKey, Thing::Key(&record))?;
-        let requests = app.service.recoveries(officer).await?;
+        let requests = app.service.identity.recoveries(officer).await?;
         let request = requests.into_iter().find(|it| it.lost == record.key.thumbprint());
         let takes_one = request.is_some_and(|it| it.by_email)
             && app
@@ -128,10 +128,13 @@ pub(super) async fn link_or_decline(
     let lost = Lost::find(&app, &act.key, &lost).await?;
     let key = lost.record.key.thumbprint();
     if let Some(replacement) = act.typed.filled("decline") {
-        app.service.decline_recovery(&act.key, key, parse_thumbprint(replacement)?).await?;
+        app.service
+            .identity
+            .decline_recovery(&act.key, key, parse_thumbprint(replacement)?)
+            .await?;
         return Ok(Redirect::to(&format!("/program/members/{key}/replacement")).into_response());
     }
-    let (link, trouble) = match app.service.create_recovery_link(&act.key, key).await {
+    let (link, trouble) = match app.service.identity.create_recovery_link(&act.key, key).await {
         Ok(code) => (Some(format!("{}/replace#{code}", app.base_url)), None),
         Err(error) => (None, Some(to_mend(error.into())?)),
     };

@@ -69,7 +69,7 @@ pub(super) async fn list(
     Query(page): Query<Before>,
 ) -> Result<Response, Problem> {
     let before = page.before.unwrap_or(u64::MAX);
-    let logged = app.service.policy_versions(before, VERSIONS + 1).await?;
+    let logged = app.service.kernel.policy_versions(before, VERSIONS + 1).await?;
     let older = logged.get(VERSIONS).map(|_| logged[VERSIONS - 1].record.version);
     let versions = logged.iter().enumerate().take(VERSIONS).map(|(at, it)| Version {
         number: it.record.version,
@@ -149,7 +149,7 @@ pub(super) async fn changes(
 ) -> Result<Response, Problem> {
     let missing = || Problem::not_found("the log knows no such version with one before it");
     let version: u64 = version.parse().map_err(|_| missing())?;
-    let logged = app.service.policy_versions(version.saturating_add(1), 2).await?;
+    let logged = app.service.kernel.policy_versions(version.saturating_add(1), 2).await?;
     let [new, old] = &logged[..] else { return Err(missing()) };
     if new.record.version != version {
         return Err(missing());
@@ -167,7 +167,7 @@ pub(super) async fn changes(
 
 async fn content(app: &AppState, sha256: Option<Hash>) -> Result<String, Problem> {
     let Some(sha256) = sha256 else { return Ok(String::new()) };
-    let bytes = app.service.policy_file(sha256).await?;
+    let bytes = app.service.kernel.policy_file(sha256).await?;
     Ok(match ClauseText::parse(&bytes) {
         Ok(text) => text.plain_text(),
         Err(_) => String::from_utf8_lossy(&bytes).into_owned(),

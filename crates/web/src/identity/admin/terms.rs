@@ -82,7 +82,7 @@ async fn opened(app: &AppState, Act { key, typed }: &Act) -> Result<String, Prob
         retention_days: None,
         profile: (profile != ProgramProfile::default()).then_some(&profile),
     };
-    Ok(app.service.open_program(key, new).await?.name)
+    Ok(app.service.identity.open_program(key, new).await?.name)
 }
 
 /// `POST /program/retention`.
@@ -91,7 +91,7 @@ pub(super) async fn retention(State(app): App, act: Act) -> Result<Response, Pro
         None => None,
         Some(days) => Some(days.parse().map_err(|_| mend("days", "mend-days"))?),
     };
-    app.service.set_retention(&act.key, &act.key.program, days).await?;
+    app.service.identity.set_retention(&act.key, &act.key.program, days).await?;
     Ok(Redirect::to("/program#retention").into_response())
 }
 
@@ -99,7 +99,7 @@ pub(super) async fn retention(State(app): App, act: Act) -> Result<Response, Pro
 pub(super) async fn originals(State(app): App, act: Act) -> Result<Response, Problem> {
     let allowed = act.typed.get("allowed").parse::<bool>();
     let allowed = allowed.map_err(|_| Problem::malformed("`allowed` must be true or false"))?;
-    app.service.set_allows_originals(&act.key, &act.key.program, allowed).await?;
+    app.service.identity.set_allows_originals(&act.key, &act.key.program, allowed).await?;
     Ok(Redirect::to("/program#originals").into_response())
 }
 
@@ -107,7 +107,7 @@ pub(super) async fn originals(State(app): App, act: Act) -> Result<Response, Pro
 pub(super) async fn decisions(State(app): App, act: Act) -> Result<Response, Problem> {
     let required = act.typed.get("required").parse::<bool>();
     let required = required.map_err(|_| Problem::malformed("`required` must be true or false"))?;
-    app.service.set_requires_decisions(&act.key, &act.key.program, required).await?;
+    app.service.identity.set_requires_decisions(&act.key, &act.key.program, required).await?;
     Ok(Redirect::to("/program#decisions").into_response())
 }
 
@@ -119,12 +119,12 @@ pub(super) async fn sign_in(State(app): App, act: Act) -> Result<Response, Probl
         .map(|it| it.parse())
         .transpose()
         .map_err(|_| mend("hours", "mend-hours"))?;
-    app.service.require_sign_in(&act.key, &act.key.program, hours).await?;
+    app.service.identity.require_sign_in(&act.key, &act.key.program, hours).await?;
     Ok(Redirect::to("/program#sign-in").into_response())
 }
 
 /// `POST /program/title`.
 pub(super) async fn rename(State(app): App, act: Act) -> Result<Response, Problem> {
-    app.service.rename_program(&act.key, act.typed.get("title")).await?;
+    app.service.identity.rename_program(&act.key, act.typed.get("title")).await?;
     Ok(Redirect::to("/program").into_response())
 }

@@ -105,7 +105,7 @@ async fn run(
     operation: Operation,
 ) -> Result<Response, Problem> {
     if !matches!(operation, Operation::SecondPass) {
-        app.service.require_originals_allowed(&caller.key.program).await?;
+        app.service.identity.require_originals_allowed(&caller.key.program).await?;
     }
     // The turn comes first, so that files do not fill memory while they wait for it.
     let turn = turn_for(app, caller, headers).await?;

@@ -88,7 +88,7 @@ pub(super) async fn draft(
         Err(error) => return Ok(refuse_form(&f, &error.body_text())),
     };
     let submission = draft.submission.0;
-    let newest = app.service.newest_about(&caller.key, submission).await?;
+    let newest = app.service.registration.newest_about(&caller.key, submission).await?;
     let interview = app.service.interview(&caller.key)?;
     let checked = match interview.check(&draft.replies) {
         Ok(checked) => checked,
@@ -165,7 +165,7 @@ async fn first_banned(
         let Ok(Ok(list)) = parsed.await else { continue };
         let files: Vec<_> =
             list.files().iter().map(|it| (it.sha256, is_common(&it.path))).collect();
-        let banned = app.service.banned_from(submission, &files).await?;
+        let banned = app.service.intake.banned_from(submission, &files).await?;
         if let Some(file) = list.files().iter().find(|file| banned.contains(&file.sha256)) {
             return Ok(Some((file.path.clone(), file.sha256)));
         }

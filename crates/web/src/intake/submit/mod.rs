@@ -208,11 +208,14 @@ pub(crate) async fn again(
 ) -> Result<Response, Problem> {
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let record = app.service.amendable(&member.caller.key, id).await?;
-    let mut earlier = Earlier::of(id, app.service.said_before(&member.caller.key, id).await?);
+    let record = app.service.registration.amendable(&member.caller.key, id).await?;
+    let mut earlier =
+        Earlier::of(id, app.service.registration.said_before(&member.caller.key, id).await?);
     earlier.version =
         record.last_attested.filter(|_| record.attested.missing().next().is_none()).map(|it| it.0);
-    if let Some((_, answer)) = app.service.end_clients_for(&member.caller.key, id).await?.pop() {
+    if let Some((_, answer)) =
+        app.service.intake.end_clients_for(&member.caller.key, id).await?.pop()
+    {
         let choice = match answer {
             EndClient::None => "none",
             EndClient::Named(_) => "named",
@@ -241,15 +244,16 @@ async fn show(
     if session.is_some_and(|session| session.method == SessionMethod::Oidc) {
         return Ok(f.show_as(StatusCode::FORBIDDEN, Kept::No, &KeyPage { f }));
     }
-    let remembered = app.service.remembered(&caller.key).await?;
+    let remembered = app.service.registration.remembered(&caller.key).await?;
     let signer = app.service.signer_name(&caller.key).await?;
     let interview = app.service.interview(&caller.key)?;
     let blocking: Vec<Severity> = SEVERITIES.into_iter().filter(|it| *it >= THRESHOLD).collect();
     let module = app.service.browser_module().map(|it| module::locations(app, &it));
-    let allows_originals = app.service.allows_originals(&caller.key.program).await?;
+    let allows_originals = app.service.identity.allows_originals(&caller.key.program).await?;
     let reader = app.service.second_reader_provider();
-    let requires_decisions = app.service.requires_decisions(&caller.key.program).await?;
-    let has_exclusions = !app.service.exclusion_digests(&caller.key).await?.digests.is_empty();
+    let requires_decisions = app.service.intake.requires_decisions(&caller.key.program).await?;
+    let has_exclusions =
+        !app.service.intake.exclusion_digests(&caller.key).await?.digests.is_empty();
     let start = json!({
         "hasExclusions": has_exclusions,
         "reader": reader, "requiresDecisions": requires_decisions,

@@ -88,7 +88,7 @@ pub(crate) async fn page(
         note: None,
         session: session_method(member.caller.session.as_ref()),
     };
-    let draft = match app.service.portal_draft(&actor, id, &stated).await {
+    let draft = match app.service.portal.portal_draft(&actor, id, &stated).await {
         // A legal officer can reach it, but does not sign it.
         Err(ServiceError::NotFound { .. } | ServiceError::PurposeMissing) => {
             return unavailable(StatusCode::NOT_FOUND, "prepared-not-yours");
@@ -117,6 +117,6 @@ pub(crate) async fn decline(
     Path(id): Path<String>,
     act: Act,
 ) -> Result<Response, Problem> {
-    app.service.erase_draft(&Actor::Member(act.key), submission_id(&id)?).await?;
+    app.service.portal.erase_draft(&Actor::Member(act.key), submission_id(&id)?).await?;
     Ok(Redirect::to("/submissions").into_response())
 }

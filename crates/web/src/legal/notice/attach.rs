@@ -39,7 +39,7 @@ async fn attach(
     form: Multipart,
 ) -> Result<Response, Problem> {
     // Who has no link takes nothing from the quota of those who have one.
-    let case = app.service.case_by_link(&secret).await?;
+    let case = app.service.legal.case_by_link(&secret).await?;
     match take(&app, &secret, peer, form).await {
         Ok(()) => Ok(Redirect::to(&format!("/notices/{secret}#said")).into_response()),
         Err(problem) => {
@@ -67,7 +67,7 @@ async fn take(
         if name.is_empty() && bytes.is_empty() {
             break;
         }
-        app.service.attach_by_link(secret, &name, bytes.into()).await?;
+        app.service.legal.attach_by_link(secret, &name, bytes.into()).await?;
         return Ok(());
     }
     Err(mend("file", "mend-file"))

@@ -42,7 +42,7 @@ pub(crate) async fn received(
     f: Frame,
     Path(secret): Path<String>,
 ) -> Result<Response, Problem> {
-    let case = app.service.case_by_link(&secret).await?;
+    let case = app.service.legal.case_by_link(&secret).await?;
     let link = format!("{}/notices/{secret}", app.base_url);
     let page = ReceivedPage { f: &f, id: case.case.id.to_string(), link };
     Ok(f.show_as(StatusCode::OK, Kept::No, &page))
@@ -120,9 +120,9 @@ pub(crate) async fn follow(
     f: Frame,
     Path(secret): Path<String>,
 ) -> Result<Response, Problem> {
-    let case = app.service.case_by_link(&secret).await?;
+    let case = app.service.legal.case_by_link(&secret).await?;
     let nothing = Typed::default();
-    let removed = app.service.removed_by_link(&secret).await?;
+    let removed = app.service.legal.removed_by_link(&secret).await?;
     let page = CasePage { removed, ..page(&f, &secret, case, &nothing, None) };
     Ok(f.show_as(StatusCode::OK, Kept::No, &page))
 }
@@ -137,7 +137,7 @@ pub(crate) async fn answer(
     Form(pairs): Form<Vec<(String, String)>>,
 ) -> Result<Response, Problem> {
     // Who has no link takes nothing from the quota of those who have one.
-    let case = app.service.case_by_link(&secret).await?;
+    let case = app.service.legal.case_by_link(&secret).await?;
     let typed = Typed::new(pairs);
     match say(&app, &secret, &case, &typed, peer).await {
         Ok(()) => Ok(Redirect::to(&format!("/notices/{secret}#said")).into_response()),
@@ -164,7 +164,7 @@ async fn say(
     let fields = if says == AnswerSays::Answer { typed.fields(names) } else { BTreeMap::new() };
     let text = typed.get("text").trim().to_owned();
     let answer = Answer { says, text, fields, files: typed.digests(FILES) };
-    app.service.answer_by_link(secret, &answer).await?;
+    app.service.legal.answer_by_link(secret, &answer).await?;
     Ok(())
 }
 

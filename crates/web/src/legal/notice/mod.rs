@@ -138,7 +138,7 @@ async fn send(app: &AppState, notice: &Notice, peer: Peer) -> Result<String, Pro
         return Err(too_long());
     }
     let link_base = format!("{}/notices/", app.base_url);
-    let received = app.service.take_notice(notice, &link_base).await?;
+    let received = app.service.legal.take_notice(notice, &link_base).await?;
     let secret = received.link.strip_prefix(&link_base).unwrap_or_default();
     Ok(format!("/notices/{secret}/received"))
 }

@@ -41,7 +41,7 @@ pub(crate) async fn lift(
     app.service.authorize(Some(&key), Action::HandleCases, Thing::Program(&key.program))?;
     let why = (typed.get("reason"), session_method(member.caller.session.as_ref()));
     let lifted = match Hash::from_hex(&typed.get("sha256").trim().to_lowercase()) {
-        Some(sha256) => app.service.lift_ban(&key, sha256, why).await.map_err(Problem::from),
+        Some(sha256) => app.service.legal.lift_ban(&key, sha256, why).await.map_err(Problem::from),
         None => Err(mend("sha256", "ban-no-sha256")),
     };
     let (status, typed) = match &lifted {

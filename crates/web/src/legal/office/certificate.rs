@@ -45,7 +45,7 @@ pub(crate) async fn form(
 ) -> Result<Response, Problem> {
     let id = submission_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    app.service.submission_for(&member.caller.key, Action::ExportContent, id).await?;
+    app.service.kernel.submission_for(&member.caller.key, Action::ExportContent, id).await?;
     let questions = ASKED.into_iter().enumerate().collect();
     Ok(f.show(&CertificatePage { f: &f, id, size: app.service.log().head().size.0, questions }))
 }
@@ -69,7 +69,7 @@ pub(crate) async fn make(
         note: Some(read("note", "for a certificate")?),
         session: session_method(caller.session.as_ref()),
     };
-    let pack = app.service.audit_pack(&caller.key, id, request, &stated).await?;
+    let pack = app.service.audit.audit_pack(&caller.key, id, request, &stated).await?;
     let name = format!("attachment; filename=\"certificate-{id}-{}.pdf\"", pack.dossier().size());
     let typeset = tokio::task::spawn_blocking(move || filled(pack.dossier(), &said)).await;
     let file = typeset.map_err(|error| failed(&error))?.map_err(|error| failed(&error))?;

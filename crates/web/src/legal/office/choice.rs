@@ -138,7 +138,7 @@ impl Choice {
             .chain(self.lines.iter().map(|line| format!("{line}\n")))
             .collect();
         let (list, added) =
-            app.service.keep_completed_list(key, case.record.id, text.into_bytes()).await?;
+            app.service.legal.keep_completed_list(key, case.record.id, text.into_bytes()).await?;
         self.has_grown = !added.is_empty();
         self.lines.extend(added.iter().map(|(submission, file)| format!("{submission} {file}")));
         Ok(Some(list))
@@ -163,7 +163,7 @@ impl Choice {
         if paths.is_empty() && !self.undecided.contains(&id) {
             return Ok(None);
         }
-        let stored = match app.service.files_to_choose(key, id, &for_case(f)).await {
+        let stored = match app.service.legal.files_to_choose(key, id, &for_case(f)).await {
             Err(
                 ServiceError::NotFound { .. }
                 | ServiceError::Forbidden(_)

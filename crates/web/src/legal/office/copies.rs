@@ -82,7 +82,7 @@ impl Copies {
         let officers = recipients.iter().flat_map(|it| &it.escalations);
         let officers = officers.filter_map(|it| Thumbprint::from_base64url(&it.officer));
         let keys = recipients.iter().map(|it| it.record.recipient).chain(officers).collect();
-        let holders = app.service.holders(key, keys).await?;
+        let holders = app.service.identity.holders(key, keys).await?;
         let all: u64 = counts.iter().map(|(_, count)| count).sum();
         let open = recipients.iter().filter(|it| it.record.confirmed.is_none());
         let open = open.map(|it| it.record.recipient.to_string());
@@ -97,11 +97,11 @@ impl Copies {
                 row.is_paused = match paused.entry(request.release.id) {
                     Entry::Occupied(known) => *known.get(),
                     Entry::Vacant(new) => {
-                        *new.insert(app.service.is_deletion_paused(request).await?)
+                        *new.insert(app.service.legal.is_deletion_paused(request).await?)
                     }
                 };
                 row.is_late &= !row.is_paused;
-                row.is_revoked = app.service.key(request.recipient).await?.revoked.is_some();
+                row.is_revoked = app.service.kernel.key(request.recipient).await?.revoked.is_some();
             }
             rows.push(row);
         }
@@ -170,6 +170,6 @@ async fn noted(
         wrote_to: typed.filled("wrote-to"),
         wrote_on: day.map(|day| read("wrote-on", day)).transpose()?,
     };
-    app.service.escalate_recipient(key, (case, recipient), &seen_to).await?;
+    app.service.legal.escalate_recipient(key, (case, recipient), &seen_to).await?;
     Ok(())
 }

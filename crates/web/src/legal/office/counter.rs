@@ -85,7 +85,7 @@ async fn case_of(
     key: &KeyRecord,
     (submission, case): (Uuid, Uuid),
 ) -> Result<(OwnCase, CounterForm), Problem> {
-    let mut cases = app.service.cases_about(key, submission).await?.into_iter();
+    let mut cases = app.service.legal.cases_about(key, submission).await?.into_iter();
     let case = cases.find(|it| it.id == case);
     let case = case.ok_or_else(|| Problem::not_found("there is no such case about it"))?;
     let form = case.form.clone();

@@ -80,7 +80,7 @@ pub(super) async fn unpreserved(
     case: Uuid,
     mut submissions: BTreeSet<Uuid>,
 ) -> Result<Vec<SubmissionId>, Problem> {
-    let holds = app.service.holds_in_case(key, case).await?;
+    let holds = app.service.legal.holds_in_case(key, case).await?;
     for hold in holds
         .iter()
         .filter_map(|hold| hold.said.as_ref())
@@ -127,7 +127,7 @@ pub(super) async fn holds(
             custodians: Vec::new(),
         };
         let payload = drafted_under(app, key, body, PRESERVATION_CLAUSES, &[])?;
-        app.service.detailed().would_take(key, &payload).await?;
+        app.service.registration.would_take(key, &payload).await?;
         payloads.push(payload);
     }
     Ok(payloads)
@@ -146,7 +146,7 @@ pub(super) async fn holds_to_release(
     if step.to != CaseState::Remediating || action.unmet != [Need::NoHold] || needs_form {
         return Ok(Vec::new());
     }
-    Ok(app.service.holds_to_release(key, case).await?)
+    Ok(app.service.legal.holds_to_release(key, case).await?)
 }
 
 /// The statements that release them.

@@ -145,8 +145,7 @@ async fn enter(app: &AppState, act: &Act, notice: &Notice) -> Result<String, Pro
         form: read::<Uuid>("the form", act.typed.get("once"))?,
     };
     let link_base = format!("{}/notices/", app.base_url);
-    let received =
-        app.service.detailed().enter_notice(&act.key, notice, arrival, &link_base).await?;
+    let received = app.service.legal.enter_notice(&act.key, notice, arrival, &link_base).await?;
     Ok(format!("/cases/{}", received.case))
 }
 
@@ -169,9 +168,9 @@ impl Came {
         let Some(Entered { by, means, arrived_on: on }) = told.entered.clone() else {
             return Ok(None);
         };
-        let holders = app.service.holders(key, [by.0].into()).await?;
+        let holders = app.service.identity.holders(key, [by.0].into()).await?;
         let name = holders.get(&by.0).map(|person| person.name.clone());
-        let link = app.service.link_to_pass_on(key, told.record.id).await?;
+        let link = app.service.legal.link_to_pass_on(key, told.record.id).await?;
         Ok(Some(Self { by: name.unwrap_or_else(|| by.to_string()), means, on, link }))
     }
 }

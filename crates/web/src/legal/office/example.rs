@@ -46,7 +46,7 @@ pub(super) async fn example_fields(
     bytes: Vec<u8>,
 ) -> Result<[(String, String); 3], Problem> {
     let file = Hash::of(&bytes).to_hex();
-    let sketch = app.service.sketch_of(name.clone(), bytes).await?;
+    let sketch = app.service.intake.sketch_of(name.clone(), bytes).await?;
     let marks: Vec<String> = sketch.marks().iter().map(u64::to_string).collect();
     Ok([("example_name".into(), name), ("file".into(), file), ("example".into(), marks.join(" "))])
 }

@@ -83,9 +83,11 @@ pub(super) async fn send(
         PackScope::Case(case) if is_for_claimant || reader == Reader::Legal => {
             let request =
                 PackageRequest { is_for_claimant, natives: request.natives, at: None, format };
-            app.service.response_package(&caller.key, case, request, &stated).await?
+            app.service.audit.response_package(&caller.key, case, request, &stated).await?
         }
-        scope => app.service.combined_pack_in(format, &caller.key, scope, request, &stated).await?,
+        scope => {
+            app.service.audit.combined_pack_in(format, &caller.key, scope, request, &stated).await?
+        }
     };
     if let Ok(ticket) = typed.get("ticket").parse() {
         app.service.watch_export(&pack, ticket);

@@ -30,8 +30,8 @@ impl Exposure {
         key: &KeyRecord,
         case: Uuid,
     ) -> Result<Self, Problem> {
-        let rows = app.service.case_exposure(key, case).await?;
-        let duplicates = app.service.duplicates_in_case(key, case).await?;
+        let rows = app.service.legal.case_exposure(key, case).await?;
+        let duplicates = app.service.legal.duplicates_in_case(key, case).await?;
         let names = SubmissionNames::load(
             app,
             f,

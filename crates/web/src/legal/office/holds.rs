@@ -80,9 +80,9 @@ pub(crate) async fn list(
     } else {
         Holds::Visible
     };
-    let holds = app.service.holds(key, which, before).await?;
+    let holds = app.service.legal.holds(key, which, before).await?;
     let older = match holds.last().map(|last| last.record.placed) {
-        Some(last) if !app.service.holds(key, which, last).await?.is_empty() => Some(last.0),
+        Some(last) if !app.service.legal.holds(key, which, last).await?.is_empty() => Some(last.0),
         _ => None,
     };
     Ok(f.show(&HoldsPage { f: &f, may_place: may_place(&app, key), holds, older }))
@@ -109,7 +109,8 @@ struct Holder {
 }
 
 async fn members(app: &AppState, key: &KeyRecord) -> Result<Members, Problem> {
-    let mut found = app.service.members(key, &key.program, LeafIndex(0), MEMBERS + 1).await?;
+    let mut found =
+        app.service.identity.members(key, &key.program, LeafIndex(0), MEMBERS + 1).await?;
     let has_more = found.len() > MEMBERS as usize;
     found.truncate(MEMBERS as usize);
     let holder = |(record, person): (KeyRecord, Option<PersonProfile>)| {
@@ -208,7 +209,7 @@ async fn warning(
     key: &KeyRecord,
     scope: &HoldScope,
 ) -> Result<Option<String>, Problem> {
-    let listed = |within| app.service.list_inventory(key, &key.program, within);
+    let listed = |within| app.service.legal.list_inventory(key, &key.program, within);
     let is_empty = match scope {
         HoldScope::Program => listed(Within::Program).await?.is_empty(),
         HoldScope::Contractor(owner) => listed(Within::Person(owner.0)).await?.is_empty(),
@@ -222,7 +223,7 @@ async fn warning(
     };
     let mut lines = Vec::from_iter(is_empty.then(|| f.say(empty)));
     if has_keywords {
-        let (count, _) = app.service.unreadable_for_holds(key, &key.program).await?;
+        let (count, _) = app.service.legal.unreadable_for_holds(key, &key.program).await?;
         lines.extend((count > 0).then(|| f.with("hold-unreadable", "count", count)));
     }
     Ok((!lines.is_empty()).then(|| lines.join(" ")))
@@ -278,7 +279,7 @@ async fn hold(
     let set =
         if typed.is("effect", "preserve") { PRESERVATION_CLAUSES } else { Hold::KIND.as_str() };
     let payload = drafted_under(app, key, body, set, &[])?;
-    app.service.detailed().would_take(key, &payload).await?;
+    app.service.registration.would_take(key, &payload).await?;
     Ok((payload, scope))
 }
 
@@ -296,7 +297,7 @@ async fn found(
     let session = session_method(caller.session.as_ref());
     let stated = Stated { purpose: Some(AccessPurpose::Legal), note: None, session };
     let query = read("words", query)?;
-    Ok(app.service.detailed().found_to_hold(&caller.key, query, looked_for, &stated).await?)
+    Ok(app.service.legal.found_to_hold(&caller.key, query, looked_for, &stated).await?)
 }
 
 #[derive(Template)]
@@ -350,7 +351,8 @@ impl Unreadable {
         f: &Frame,
         (officer, covers): (&KeyRecord, &Covers),
     ) -> Result<Option<Self>, Problem> {
-        let (count, mut ids) = app.service.unreadable_for_holds(officer, &officer.program).await?;
+        let (count, mut ids) =
+            app.service.legal.unreadable_for_holds(officer, &officer.program).await?;
         ids.retain(|id| {
             !covers.submissions.iter().chain(&covers.later).any(|(held, _)| held == id)
         });
@@ -359,10 +361,10 @@ impl Unreadable {
         let session = session_method(f.member().and_then(|it| it.caller.session.as_ref()));
         let stated = Stated { purpose: Some(AccessPurpose::Legal), note: None, session };
         let program = programs_of(&officer.program);
-        let mut failures = app.service.reader_failures(officer, program, &stated).await?;
+        let mut failures = app.service.legal.reader_failures(officer, program, &stated).await?;
         // A hold by keywords does not cover attachments.
         failures.retain(|it| it.item != Some(ItemKind::Attachments));
-        let unindexed = app.service.count_unindexed().await?;
+        let unindexed = app.service.intake.count_unindexed().await?;
         Ok((count + unindexed > 0).then_some(Self { count, unindexed, uncovered, failures }))
     }
 
@@ -397,7 +399,11 @@ async fn names_in(
         _ => None,
     };
     let keys = hold.custodians.iter().map(|custodian| custodian.key).chain(contractor);
-    Ok(app.service.names_of(officer, keys.chain([hold.officer]).chain(releaser).collect()).await?)
+    Ok(app
+        .service
+        .identity
+        .names_of(officer, keys.chain([hold.officer]).chain(releaser).collect())
+        .await?)
 }
 
 fn name_of(names: &Names, key: Thumbprint) -> String {
@@ -423,7 +429,7 @@ async fn covers(
             let what =
                 if spans { "hold-covers-contractor-everywhere" } else { "hold-covers-contractor" };
             match custodian.zip(hold.said.as_ref()) {
-                Some((reader, said)) if app.service.is_hold_on(reader, said).await? => {
+                Some((reader, said)) if app.service.legal.is_hold_on(reader, said).await? => {
                     (what, f.say("hold-you"))
                 }
                 _ => (what, name_of(names, key.0)),
@@ -437,9 +443,9 @@ async fn covers(
     };
     let submissions = hold.said.as_ref().map_or(&[][..], |said| said.scope.submissions());
     let mut ids: Vec<Uuid> = submissions.iter().map(|id| id.0).collect();
-    let mut later = app.service.later_matches(hold).await?;
+    let mut later = app.service.legal.later_matches(hold).await?;
     if let Some(Hold { scope: HoldScope::Contractor(_), .. }) = &hold.said {
-        ids = app.service.held_copies(custodian, hold).await?;
+        ids = app.service.legal.held_copies(custodian, hold).await?;
         // What remains are drafts. A custodian learns nothing of work that they never had.
         later.retain(|id| custodian.is_none() && ids.binary_search(id).is_err());
     }
@@ -467,12 +473,13 @@ pub(crate) async fn show(
     let id = matter_id(&id)?;
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
-    let hold = app.service.hold(key, id).await?;
+    let hold = app.service.legal.hold(key, id).await?;
     let own = key.key.thumbprint();
     let is_asked = |it: &CustodianTold| it.key == own && it.acknowledged.is_none();
     let is_in_place = hold.record.released.is_none();
     let is_officer = may_place(&app, key) && hold.record.program == key.program;
-    let released_by = if is_officer { app.service.hold_released_by(key, id).await? } else { None };
+    let released_by =
+        if is_officer { app.service.legal.hold_released_by(key, id).await? } else { None };
     let names = if is_officer {
         names_in(&app, key, &hold, released_by.as_ref().map(|(key, _)| *key)).await?
     } else {
@@ -494,7 +501,7 @@ pub(crate) async fn show(
     };
     let mut revoked = Vec::new();
     for it in hold.custodians.iter().filter(|it| is_in_place && it.acknowledged.is_none()) {
-        revoked.extend(app.service.key(it.key).await?.revoked.is_some().then_some(it.key));
+        revoked.extend(app.service.kernel.key(it.key).await?.revoked.is_some().then_some(it.key));
     }
     let custodian = |it: &CustodianTold| Custodian {
         is_revoked: revoked.contains(&it.key),
@@ -511,7 +518,7 @@ pub(crate) async fn show(
         released_by: released_by.map(|(key, reason)| (name_of(&names, key), reason)),
         custodians: hold.custodians.iter().map(custodian).collect(),
         unreadable,
-        preserves_only: app.service.preserves_only(&hold).await?,
+        preserves_only: app.service.legal.preserves_only(&hold).await?,
         may_export: is_officer,
         may_release: is_officer && is_in_place,
         may_acknowledge: is_in_place && hold.custodians.iter().any(is_asked),
@@ -529,7 +536,7 @@ pub(crate) async fn answer(
     let (id, typed) = (matter_id(&id)?, Typed::new(pairs));
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let key = &member.caller.key;
-    let told = app.service.hold(key, id).await?;
+    let told = app.service.legal.hold(key, id).await?;
     let hold = SubmissionId(id);
     let payload = match typed.get("do") {
         "release" => {
@@ -540,7 +547,7 @@ pub(crate) async fn answer(
             let note = typed.filled("note").map(|text| read("note", text)).transpose()?;
             let placed = Digest(told.placed);
             // The record of a suspended caller lacks the role in which they answer.
-            let enrolled = app.service.key(key.key.thumbprint()).await?;
+            let enrolled = app.service.kernel.key(key.key.thumbprint()).await?;
             official(&app, &enrolled, HoldAcknowledged { hold, placed, note }).await?
         }
     };

@@ -162,7 +162,7 @@ pub(crate) async fn open(
         };
         let case = app
             .service
-            .detailed()
+            .legal
             .open_for_letter(&caller.key, &request, &format!("{}/notices/", app.base_url))
             .await?;
         Ok::<_, Problem>((case, uploads))
@@ -187,7 +187,7 @@ pub(crate) async fn attach(
 ) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let case = matter_id(&id)?;
-    app.service.case_documents(&member.caller.key, case).await?;
+    app.service.legal.case_documents(&member.caller.key, case).await?;
     let mut pairs = Vec::new();
     let uploads = receive(request, &mut pairs).await;
     let Some(caller) = acts(&app, &headers, Typed::new(pairs).get("csrf_token")).await? else {
@@ -205,7 +205,7 @@ async fn attach_and_show(
 ) -> Result<Response, Problem> {
     let attached = async {
         for Upload { role, name, bytes } in uploads? {
-            app.service.attach_document(key, case, role, &name, bytes).await?;
+            app.service.legal.attach_document(key, case, role, &name, bytes).await?;
         }
         Ok::<_, Problem>(())
     };
@@ -216,7 +216,7 @@ async fn attach_and_show(
     });
     let mut search = SearchPanel::new(f, Typed::default(), Some(case));
     if refused.is_none() {
-        match app.service.detailed().follow_leads(key, case, &for_case(f)).await {
+        match app.service.legal.follow_leads(key, case, &for_case(f)).await {
             Ok(leads) => search.take_leads(leads),
             Err(rejection) => search.trouble = Some(rejection.into()),
         }

@@ -51,7 +51,7 @@ async fn statement(
     case: Uuid,
     typed: &Typed,
 ) -> Result<Payload, Problem> {
-    let told = app.service.case(key, case).await?;
+    let told = app.service.legal.case(key, case).await?;
     let name = typed.get("deadline");
     let mut named = told.clocks.iter().filter(|clock| clock.name == name);
     let due = named.find_map(|clock| clock.due_if_extended);

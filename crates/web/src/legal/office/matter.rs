@@ -66,11 +66,11 @@ impl Matter {
         let page = &told.concerned[skip..count.min(skip + PAGE)];
         let ids = page.iter().map(|it| it.submission);
         let ids: Vec<Uuid> = ids.collect();
-        let named = app.service.named_in_notice(key, told.record.id).await?;
+        let named = app.service.legal.named_in_notice(key, told.record.id).await?;
         let names = SubmissionNames::load(app, f, &[&ids[..], &named].concat()).await?;
         let records = app.service.ledger().people().submissions_among(&ids).await;
         let records = records.map_err(ServiceError::from)?;
-        let holds = app.service.holds_in_case(key, told.record.id).await?;
+        let holds = app.service.legal.holds_in_case(key, told.record.id).await?;
 
         // `SubmissionRecord::held` leaves out holds that only preserve.
         let held =
@@ -126,8 +126,13 @@ impl Matter {
             submissions: submissions.collect(),
             count,
             rest: Some(skip + PAGE).filter(|rest| *rest < count),
-            stays_quarantined: !app.service.lasting_quarantine(&told.record).await?.is_empty(),
-            organizations: app.service.organizations_in_case(key, told).await?,
+            stays_quarantined: !app
+                .service
+                .legal
+                .lasting_quarantine(&told.record)
+                .await?
+                .is_empty(),
+            organizations: app.service.legal.organizations_in_case(key, told).await?,
             named: named.iter().map(|id| (*id, names.of(*id))).collect(),
             holds: holds.collect(),
             is_held: !held.is_empty(),

@@ -68,7 +68,7 @@ where
     Payload: From<Official<B>>,
 {
     let payload = drafted(app, reader, body)?;
-    app.service.detailed().would_take(reader, &payload).await?;
+    app.service.registration.would_take(reader, &payload).await?;
     Ok(payload)
 }
 
@@ -139,7 +139,7 @@ async fn documents_of(
     key: &KeyRecord,
     case: Uuid,
 ) -> Result<Option<Vec<DocumentInfo>>, Problem> {
-    match app.service.case_documents(key, case).await {
+    match app.service.legal.case_documents(key, case).await {
         Err(ServiceError::NotFound { .. }) => Ok(None),
         documents => Ok(Some(documents?)),
     }
@@ -264,27 +264,27 @@ async fn show_board(
 ) -> Result<Response, Problem> {
     let open = match which.show.as_deref() {
         Some("all") => None,
-        Some(_) => Some(app.service.open_cases(key, which.from).await?),
+        Some(_) => Some(app.service.legal.open_cases(key, which.from).await?),
         // Where nothing waits, there is still something to look up.
-        None => Some(app.service.open_cases(key, which.from).await?)
+        None => Some(app.service.legal.open_cases(key, which.from).await?)
             .filter(|(open, _)| !open.is_empty()),
     };
     let has_all = open.is_none();
     let before = LeafIndex(which.before.unwrap_or(u64::MAX));
     let (mut board, has_more) = match open {
         Some(open) => open,
-        None => (app.service.board_of_cases(key, before).await?, false),
+        None => (app.service.legal.board_of_cases(key, before).await?, false),
     };
     let rest = has_more.then(|| which.from.saturating_add(board.len()));
     let older = match board.last().map(|last| last.record.opened).filter(|_| has_all) {
-        Some(last) if !app.service.cases(key, last).await?.is_empty() => Some(last.0),
+        Some(last) if !app.service.legal.cases(key, last).await?.is_empty() => Some(last.0),
         _ => None,
     };
     let (mut concerned, mut paused) = (Vec::with_capacity(board.len()), Vec::new());
     let mut claimants = BTreeMap::new();
     for case in &mut board {
-        claimants.insert(case.record.id, app.service.claimant_of(key, &case.record).await?);
-        let names = app.service.paused_deadlines(&case.record).await?;
+        claimants.insert(case.record.id, app.service.legal.claimant_of(key, &case.record).await?);
+        let names = app.service.legal.paused_deadlines(&case.record).await?;
         case.clocks.retain(|clock| !names.contains(&clock.name));
         paused.extend((!names.is_empty()).then_some(case.record.id));
         let mut first = Vec::new();
@@ -304,7 +304,7 @@ async fn show_board(
         ..row(f, &key.program, case, &titles)
     });
     let rows = rows.collect();
-    let deadlines = app.service.next_deadlines(key).await?;
+    let deadlines = app.service.legal.next_deadlines(key).await?;
     let due_by = |at: i64| deadlines.iter().flatten().filter(|due| **due < at).count();
     let (overdue, this_week) =
         (due_by(app.service.now()), due_by(app.service.now() + 7 * 24 * 3600));
@@ -434,7 +434,7 @@ pub(crate) async fn attached(
     let sha256 =
         Hash::from_hex(&sha256).ok_or_else(|| Problem::not_found("there is no such file"))?;
     let key = &member.caller.key;
-    Ok(to_be_saved(app.service.attached_file(key, matter_id(&id)?, sha256).await?))
+    Ok(to_be_saved(app.service.legal.attached_file(key, matter_id(&id)?, sha256).await?))
 }
 
 /// `GET /cases/{id}`. The query may bring a selection of search results.
@@ -467,10 +467,10 @@ async fn show_matter(
     (id, refused): (Uuid, Option<Refused>),
     mut search: SearchPanel,
 ) -> Result<Response, Problem> {
-    let told = app.service.case(key, id).await?;
-    let actions = app.service.case_actions(key, id).await?;
-    let officers = app.service.told_in_case(key, id).await?;
-    let contractors = app.service.contractors_in(&told.record).await?;
+    let told = app.service.legal.case(key, id).await?;
+    let actions = app.service.legal.case_actions(key, id).await?;
+    let officers = app.service.legal.told_in_case(key, id).await?;
+    let contractors = app.service.legal.contractors_in(&told.record).await?;
     let ids: Vec<Uuid> = told.concerned.iter().map(|it| it.submission).collect();
     search.load(app, f, key).await?;
     search.offer(f, &actions, &ids);
@@ -486,7 +486,8 @@ async fn show_matter(
     let trouble = refused.as_ref().map(|refused| refused.problem.clone());
     let status =
         trouble.as_ref().or(search.trouble.as_ref()).map_or(StatusCode::OK, Problem::status);
-    let holders = app.service.holders(key, contractors.iter().map(|it| it.key).collect()).await?;
+    let holders =
+        app.service.identity.holders(key, contractors.iter().map(|it| it.key).collect()).await?;
     let documents = documents_of(app, key, id).await?;
     let shows_exposure = documents.is_some() && (1..=exposure::UNASKED_MAX).contains(&ids.len());
     let mut page = CasePage {
@@ -511,8 +512,8 @@ async fn show_matter(
         copies: Copies::of(app, f, key, &told).await?,
         typed: refused.map_or_else(Typed::default, |refused| refused.typed),
         trouble,
-        other_versions: app.service.other_versions(&told.concerned).await?,
-        without_address: app.service.without_address(&told.concerned).await?,
+        other_versions: app.service.intake.other_versions(&told.concerned).await?,
+        without_address: app.service.legal.without_address(&told.concerned).await?,
         contractors: contractors
             .iter()
             .map(|it| {
@@ -523,7 +524,7 @@ async fn show_matter(
             })
             .collect(),
         alike: told.alike.iter().map(|alike| alike.case.to_string()).collect(),
-        claimant: app.service.claimant_of(key, &told.record).await?,
+        claimant: app.service.legal.claimant_of(key, &told.record).await?,
         documents,
         exposure: if shows_exposure {
             Some(Box::pin(exposure::Exposure::of(app, f, key, id)).await?)
@@ -542,7 +543,7 @@ async fn show_matter(
         )
         .await?,
         search,
-        paused: app.service.paused_deadlines(&told.record).await?,
+        paused: app.service.legal.paused_deadlines(&told.record).await?,
         clocks: told
             .clocks
             .into_iter()

@@ -145,7 +145,7 @@ async fn apply(
         note: None,
         session: session_method(caller.session.as_ref()),
     };
-    Ok(Some(app.service.change_organizations(&caller.key, changes, &stated).await?))
+    Ok(Some(app.service.legal.change_organizations(&caller.key, changes, &stated).await?))
 }
 
 async fn show(
@@ -155,7 +155,7 @@ async fn show(
     typed: Typed,
     outcome: Result<Option<OrganizationsChanged>, Problem>,
 ) -> Result<Response, Problem> {
-    let mut listed = app.service.organizations(&caller.key).await?;
+    let mut listed = app.service.legal.organizations(&caller.key).await?;
     let [filter, _] = spellings(typed.get("filter"));
     listed.retain(|it| {
         let mut names = names_of(it).into_iter().flat_map(|(.., names)| names).chain([&it.name]);
@@ -190,12 +190,12 @@ pub(crate) async fn exclude_in_case(
     Act { key, typed }: Act,
 ) -> Result<axum::response::Redirect, Problem> {
     let case = super::matter_id(&id)?;
-    app.service.case_documents(&key, case).await?;
+    app.service.legal.case_documents(&key, case).await?;
     let change = OrganizationChange {
         name: typed.get("name").to_owned(),
         excluded: Some(true),
         ..OrganizationChange::default()
     };
-    app.service.change_organizations(&key, vec![change], &super::for_case(&f)).await?;
+    app.service.legal.change_organizations(&key, vec![change], &super::for_case(&f)).await?;
     Ok(axum::response::Redirect::to(&format!("/cases/{case}")))
 }

@@ -170,7 +170,12 @@ impl SearchPanel {
             }
             let mut record = None;
             if earlier.len() < LOOKED_UP_MAX {
-                record = match app.service.submission_for(key, Action::ReadSubmission, id).await {
+                record = match app
+                    .service
+                    .kernel
+                    .submission_for(key, Action::ReadSubmission, id)
+                    .await
+                {
                     Ok((record, _)) => Some(record),
                     Err(ServiceError::NotFound { .. } | ServiceError::Forbidden(_)) => None,
                     Err(error) => return Err(error.into()),

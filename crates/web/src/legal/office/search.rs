@@ -195,7 +195,7 @@ async fn search(
     let looked_for = LookedFor { kept_by, ..looked_for };
     Ok(app
         .service
-        .detailed()
+        .legal
         .search_content_among(
             &caller.key,
             (&looked_for, typed.is("state", "held")),
@@ -214,11 +214,11 @@ pub(super) async fn whose(
     if let Ok(KeyId(key)) = who.trim().parse::<KeyId>() {
         return Ok(key);
     }
-    let keys = Vec::from_iter(app.service.keys_called(officer, who).await?);
+    let keys = Vec::from_iter(app.service.identity.keys_called(officer, who).await?);
     let detail = match keys[..] {
         [key] => return Ok(key),
         [] => {
-            let similar = app.service.find_people(officer, Filter::Matching(who)).await?;
+            let similar = app.service.identity.find_people(officer, Filter::Matching(who)).await?;
             let members = similar.iter().filter(|it| !it.keys.is_empty()).take(SUGGESTED);
             let members: Vec<String> =
                 members.map(|it| format!("{} ({})", it.details.name, it.details.email)).collect();
@@ -231,7 +231,8 @@ pub(super) async fn whose(
             )
         }
         _ => {
-            let holders = app.service.holders(officer, keys.iter().copied().collect()).await?;
+            let holders =
+                app.service.identity.holders(officer, keys.iter().copied().collect()).await?;
             let holders = holders.iter().map(|(key, person)| format!("{} ({key})", person.email));
             let holders = holders.collect::<Vec<_>>().join(", ");
             format!(

@@ -142,8 +142,8 @@ struct Asked {
 
 impl Asked {
     async fn of(app: &AppState, key: &KeyRecord, id: Uuid, to: &str) -> Result<Self, Problem> {
-        let told = app.service.case(key, id).await?;
-        let actions = app.service.case_actions(key, id).await?;
+        let told = app.service.legal.case(key, id).await?;
+        let actions = app.service.legal.case_actions(key, id).await?;
         let action = actions.into_iter().find(|action| action.step.to.as_str() == to);
         let action = action.ok_or_else(|| {
             let cause = Cause::CaseMovedOn { case: id, state: told.record.state.to_string() };
@@ -273,7 +273,7 @@ impl Asked {
             last = last.with_arrival(day).map_err(Problem::invalid_payload)?;
         }
         if payloads.is_empty() && !follows_release {
-            app.service.detailed().would_take(key, &last).await?;
+            app.service.registration.would_take(key, &last).await?;
         }
         payloads.push(last);
         Ok(payloads)
@@ -394,7 +394,7 @@ pub(crate) async fn form(
         }
     }
     if pairs.is_empty() {
-        let named = app.service.named_in_notice(key, asked.told.record.id).await?;
+        let named = app.service.legal.named_in_notice(key, asked.told.record.id).await?;
         pairs.extend(named.iter().map(|id| ("concerned".to_owned(), id.to_string())));
     }
     let typed = Typed::new(pairs);
@@ -405,7 +405,7 @@ pub(crate) async fn form(
 /// Every submission of the contractor with this name, address or key, under any of their keys.
 async fn work_of(app: &AppState, officer: &KeyRecord, who: &str) -> Result<Vec<Uuid>, Problem> {
     let person = Within::Person(whose(app, officer, ("person", who)).await?);
-    let listed = app.service.list_inventory(officer, &officer.program, person).await?;
+    let listed = app.service.legal.list_inventory(officer, &officer.program, person).await?;
     if listed.count == 0 {
         return Err(mend("person", "mend-no-work"));
     }
@@ -476,7 +476,7 @@ pub(crate) async fn approve(
     match agreement(&app, key, id, &typed).await {
         Ok(payload) => {
             let place = format!("/cases/{id}");
-            let content = Choice::read(&app.service.case(key, id).await?, &Typed::default())
+            let content = Choice::read(&app.service.legal.case(key, id).await?, &Typed::default())
                 .describe(&app, &f, key)
                 .await?;
             let warning = content.map(|content| format!("{}\n{content}", f.say("effect-approval")));
@@ -495,7 +495,7 @@ async fn agreement(
     case: Uuid,
     typed: &Typed,
 ) -> Result<Payload, Problem> {
-    let told = app.service.case(key, case).await?;
+    let told = app.service.legal.case(key, case).await?;
     let note = typed.filled("note").map(|text| read("note", text)).transpose()?;
     let decision = read("decision", typed.get("approves"))?;
     approval(app, key, &told, (decision, note)).await
