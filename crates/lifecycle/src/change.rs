@@ -33,7 +33,7 @@ pub enum Decision {
     Unchanged,
     /// Yes.
     Due,
-    /// Yes if the submission is cleared, or accepted and not withdrawn. Otherwise as before.
+    /// Yes if the submission is cleared or accepted, unless it is withdrawn or its erasure is ordered. Otherwise as before.
     DueIfAccepted,
     /// No.
     NotDue,
@@ -52,6 +52,15 @@ pub struct Change {
     pub withdraws: bool,
     /// Whether it may need a case, for example because it requests erasure.
     pub may_open_case: bool,
+}
+
+impl Change {
+    /// The purposes that a submission is cleared for afterwards.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn cleared(self, before: u8, was_withdrawn: bool) -> u8 {
+        if was_withdrawn { 0 } else { (before & self.keeps) | self.clears }
+    }
 }
 
 impl Event {

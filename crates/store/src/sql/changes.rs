@@ -12,7 +12,7 @@ use crate::{
 
 /// The new values of the columns that an event changes, as expressions over the old row.
 pub(super) fn assignments(event: Event) -> Vec<(&'static str, String)> {
-    const IF_ACCEPTED: &str = "iif(submissions.withdrawn = 0 AND (submissions.cleared <> 0
+    const IF_ACCEPTED: &str = "iif(submissions.withdrawn = 0 AND ordered_index IS NULL AND (submissions.cleared <> 0
         OR (review_accepted = 1 AND review_index > submissions.attested_index)), 1, submissions.decision_due)";
     let (change, mut columns) = (event.change(), Vec::new());
     if (change.keeps, change.clears) != (ALL_PURPOSES, 0) {
@@ -38,10 +38,30 @@ pub(super) fn assignments(event: Event) -> Vec<(&'static str, String)> {
     columns
 }
 
-/// The update for an effect on a submission, if it changes anything.
+/// The submission that an effect changes, and how.
+pub(super) fn event_of(effect: &Effect) -> Option<(Uuid, Event)> {
+    let (submission, event) = match effect {
+        Effect::Attested { submission, .. } => (submission, Event::Attested),
+        Effect::Reviewed { submission, accepted: true, .. } => (submission, Event::Accepted),
+        Effect::Reviewed { submission, .. } => (submission, Event::SentBack),
+        Effect::Scanned { submission } => (submission, Event::Scanned),
+        Effect::Cleared { submission, purposes, granted, .. } => {
+            let event = if *granted { Event::Cleared } else { Event::Refused };
+            (submission, event(purposes.bits()))
+        }
+        Effect::Withdraw { submission, purposes } => {
+            (submission, purposes.map_or(Event::Withdrawn, |it| Event::Narrowed(it.bits())))
+        }
+        _ => return None,
+    };
+    Some((*submission, event))
+}
+
+/// The update for an effect on a submission, if it changes anything. An attestation is part of an upsert instead.
 pub(super) fn update(index: LeafIndex, effect: &Effect) -> Option<Query> {
+    let (submission, event) = event_of(effect)?;
     // `recorded` notes the statement itself. Its parameters follow the submission's ID.
-    let query = |submission: &Uuid, event, recorded: &[&str]| {
+    let query = |recorded: &[&str]| {
         let changed =
             assignments(event).into_iter().map(|(column, value)| format!("{column} = {value}"));
         let set = Vec::from_iter(recorded.iter().map(|it| (*it).to_owned()).chain(changed));
@@ -50,29 +70,13 @@ pub(super) fn update(index: LeafIndex, effect: &Effect) -> Option<Query> {
             .then(|| db::query(sqlx::AssertSqlSafe(sql)).bind(submission.as_bytes().to_vec()))
     };
     match effect {
-        Effect::Reviewed { submission, accepted, reviewer } => {
-            let event = if *accepted { Event::Accepted } else { Event::SentBack };
-            let query = query(
-                submission,
-                event,
-                &["review_index = ?2, said_index = ?2, review_accepted = ?3, reviewer = ?4"],
-            )?;
+        Effect::Reviewed { accepted, reviewer, .. } => {
+            let query = query(&[
+                "review_index = ?2, said_index = ?2, review_accepted = ?3, reviewer = ?4",
+            ])?;
             Some(query.bind(number(index.0)).bind(*accepted).bind(reviewer.0.0.to_vec()))
         }
-        Effect::Scanned { submission } => {
-            Some(query(submission, Event::Scanned, &["scan_index = ?2"])?.bind(number(index.0)))
-        }
-        Effect::Cleared { submission, purposes, granted: true, .. } => {
-            query(submission, Event::Cleared(purposes.bits()), &[])
-        }
-        Effect::Cleared { submission, purposes, .. } => {
-            query(submission, Event::Refused(purposes.bits()), &[])
-        }
-        Effect::Withdraw { submission, purposes } => query(
-            submission,
-            purposes.map_or(Event::Withdrawn, |it| Event::Narrowed(it.bits())),
-            &[],
-        ),
-        _ => None,
+        Effect::Scanned { .. } => Some(query(&["scan_index = ?2"])?.bind(number(index.0))),
+        _ => query(&[]),
     }
 }

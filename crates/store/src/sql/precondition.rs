@@ -2,11 +2,13 @@
 
 use std::collections::{HashMap, HashSet};
 
+use attestry_lifecycle::{Event, Lifecycle, Obstacle};
 use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
 use uuid::Uuid;
 
 use super::{
     append::{placeholders, row_groups},
+    changes::event_of,
     legal::facts as legal,
     read::{self, corrupt, index_of},
     releases::{agreements, facts as releases, uses},
@@ -141,9 +143,15 @@ impl Facts {
             Precondition::SubmissionOf { submission, owner, may_be_withdrawn, .. } => {
                 match (self.submissions.get(submission), self.drafts.get(submission)) {
                     (Some(known), _) => {
+                        let lifecycle = Lifecycle::new(attestry_lifecycle::Facts {
+                            is_withdrawn: known.withdrawn,
+                            is_quarantined: known.locked,
+                            is_ordered: self.legal.is_ordered(*submission),
+                            ..Default::default()
+                        });
+                        let is_waived = |it: Obstacle| *may_be_withdrawn && it != Obstacle::Erased;
                         known.owner == *owner
-                            && (*may_be_withdrawn || !(known.withdrawn || known.locked))
-                            && !self.legal.is_ordered(*submission)
+                            && lifecycle.obstacle_to_change().is_none_or(is_waived)
                     }
                     (None, Some(Draft::Of(begun_by))) => begun_by == owner,
                     (None, Some(Draft::Abandoned)) => false,
@@ -215,6 +223,14 @@ impl Facts {
                 | Effect::Reviewed { .. }
                 | Effect::Scanned { .. }
                 | Effect::Cleared { .. } => self.change_submission(effect, index),
+                Effect::OpenCase { concerned: Some((_, concerned)), lock: true, .. } => {
+                    for it in concerned {
+                        self.submissions
+                            .entry(it.submission)
+                            .and_modify(|known| known.locked = true);
+                    }
+                    self.legal.apply(effect, index);
+                }
                 Effect::MoveCase { concerned, lock, .. } => {
                     if concerned.is_some() || *lock == Some(true) {
                         // What it locks is asked again in the next batch.
@@ -244,35 +260,15 @@ impl Facts {
     }
 
     fn change_submission(&mut self, effect: &Effect, index: LeafIndex) {
-        match effect {
-            Effect::Withdraw { submission, purposes } => {
-                if let Some(known) = self.submissions.get_mut(submission) {
-                    known.withdrawn |= purposes.is_none();
-                    let left = purposes.map(|purposes| known.cleared.without(purposes));
-                    known.cleared = left.unwrap_or_default();
-                }
-            }
-            Effect::Attested { submission, .. } => {
-                if let Some(known) = self.submissions.get_mut(submission) {
-                    known.cleared = PurposeSet::default();
-                }
-            }
-            Effect::Reviewed { submission, .. } => {
-                if let Some(known) = self.submissions.get_mut(submission) {
-                    (known.said, known.cleared) = (index, PurposeSet::default());
-                }
-            }
-            Effect::Scanned { submission } => {
-                if let Some(known) = self.submissions.get_mut(submission) {
-                    known.scan = Some(index);
-                }
-            }
-            Effect::Cleared { submission, purposes, granted, .. } => {
-                if let Some(known) = self.submissions.get_mut(submission) {
-                    let others = known.cleared.without(*purposes);
-                    known.cleared = if *granted { others.union(*purposes) } else { others };
-                }
-            }
+        let Some((submission, event)) = event_of(effect) else { return };
+        let Some(known) = self.submissions.get_mut(&submission) else { return };
+        let change = event.change();
+        let cleared = change.cleared(known.cleared.bits(), known.withdrawn);
+        known.cleared = PurposeSet::from_bits(cleared).unwrap_or_default();
+        known.withdrawn |= change.withdraws;
+        match event {
+            Event::Accepted | Event::SentBack => known.said = index,
+            Event::Scanned => known.scan = Some(index),
             _ => {}
         }
     }

@@ -207,7 +207,9 @@ const fn index_and_condition(filter: WorkFilter) -> (&'static str, &'static str)
             "submissions_sent_back",
             "review_accepted = 0 AND withdrawn = 0 AND ordered_index IS NULL AND review_index > attested_index",
         ),
-        WorkFilter::Cleared => ("submissions_cleared", "cleared <> 0 AND withdrawn = 0"),
+        WorkFilter::Cleared => {
+            ("submissions_cleared", "cleared <> 0 AND withdrawn = 0 AND ordered_index IS NULL")
+        }
     }
 }
 

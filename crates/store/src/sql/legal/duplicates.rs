@@ -11,6 +11,7 @@ use super::super::{
     ledger::SqlLedger,
     read::{corrupt, index_of, number},
 };
+use super::effects::DECIDE_AGAIN;
 use crate::{
     clearance::duplicates::{Ban, BannedMark, Duplicates, FlaggedFile, TextBan},
     db::{self, Connection},
@@ -282,11 +283,9 @@ async fn make_due(
     connection: &mut Connection,
     submissions: BTreeSet<Uuid>,
 ) -> Result<Vec<Uuid>, StoreError> {
-    const SQL: &str = "UPDATE submissions SET decision_due = 1
-        WHERE id = ? AND withdrawn = 0 AND ordered_index IS NULL
-            AND (cleared <> 0 OR (review_accepted = 1 AND review_index > attested_index))";
     for submission in &submissions {
-        db::query(SQL).bind(submission.as_bytes().as_slice()).execute(&mut *connection).await?;
+        let query = db::query(sqlx::AssertSqlSafe(format!("{DECIDE_AGAIN} (?)")));
+        query.bind(submission.as_bytes().as_slice()).execute(&mut *connection).await?;
     }
     Ok(Vec::from_iter(submissions))
 }

@@ -6,6 +6,7 @@ use uuid::Uuid;
 
 use super::super::{
     append::{placeholders, row_groups},
+    changes::event_of,
     legal::facts::{count_matters, is_stopped},
     read::{corrupt, number},
 };
@@ -55,7 +56,8 @@ impl Facts {
         for (release, judged_at) in drafts {
             let changed_submissions: HashSet<Uuid> = candidates
                 .iter()
-                .flat_map(|candidate| candidate.effects.iter().filter_map(changes))
+                .flat_map(|candidate| candidate.effects.iter().filter_map(event_of))
+                .map(|(submission, _)| submission)
                 .collect();
             let touched = members_among(connection, release, changed_submissions).await?;
             facts.touched.insert(release, touched);
@@ -83,7 +85,7 @@ impl Facts {
             | Effect::AdoptPolicy { .. }
             | Effect::Release { .. } => self.sound.clear(),
             effect => {
-                let Some(submission) = changes(effect) else { return };
+                let Some((submission, _)) = event_of(effect) else { return };
                 let touched = &self.touched;
                 let is_member = |release: &Uuid| {
                     touched.get(release).is_some_and(|members| members.contains(&submission))
@@ -91,18 +93,6 @@ impl Facts {
                 self.sound.retain(|release| !is_member(release));
             }
         }
-    }
-}
-
-/// The submission whose standing an effect may change.
-const fn changes(effect: &Effect) -> Option<Uuid> {
-    match effect {
-        Effect::Attested { submission, .. }
-        | Effect::Reviewed { submission, .. }
-        | Effect::Scanned { submission }
-        | Effect::Cleared { submission, .. }
-        | Effect::Withdraw { submission, .. } => Some(*submission),
-        _ => None,
     }
 }
 
