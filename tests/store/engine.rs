@@ -8,6 +8,7 @@ use attestry::store::{
     postgres::Database,
     sqlite::{audit::SqliteLedgerAudit, ledger::SqliteLedger},
 };
+use sqlx::{ConnectOptions as _, Connection as _, PgConnection, sqlite::SqliteConnectOptions};
 use tempfile::TempDir;
 
 use crate::store::cluster::Schema;
@@ -23,6 +24,12 @@ pub trait Engine: Sized + Send + Sync {
     /// Its tables, as a checker reads them.
     fn audit(&self) -> impl Future<Output = Box<dyn LedgerAudit>> + Send;
 
+    /// Runs SQL statements directly on its database.
+    fn execute(&self, sql: String) -> impl Future<Output = ()> + Send;
+
+    /// The SQL literal for these bytes.
+    fn blob(bytes: &[u8]) -> String;
+
     /// Changes one bit of a stored tile, beside the port.
     fn flip_tile(&self, level: u8, index: u64) -> impl Future<Output = ()> + Send;
 
@@ -33,16 +40,6 @@ pub trait Engine: Sized + Send + Sync {
 /// A SQLite file.
 pub struct Sqlite {
     directory: TempDir,
-}
-
-impl Sqlite {
-    async fn execute(&self, sql: String) {
-        use sqlx::{ConnectOptions as _, Connection as _, sqlite::SqliteConnectOptions};
-        let path = self.directory.path().join("ledger.db");
-        let mut connection = SqliteConnectOptions::new().filename(path).connect().await.unwrap();
-        sqlx::raw_sql(sqlx::AssertSqlSafe(sql)).execute(&mut connection).await.unwrap();
-        connection.close().await.unwrap();
-    }
 }
 
 impl Engine for Sqlite {
@@ -57,6 +54,17 @@ impl Engine for Sqlite {
     async fn audit(&self) -> Box<dyn LedgerAudit> {
         let path = self.directory.path().join("ledger.db");
         Box::new(SqliteLedgerAudit::open(&path).await.unwrap())
+    }
+
+    async fn execute(&self, sql: String) {
+        let path = self.directory.path().join("ledger.db");
+        let mut connection = SqliteConnectOptions::new().filename(path).connect().await.unwrap();
+        sqlx::raw_sql(sqlx::AssertSqlSafe(sql)).execute(&mut connection).await.unwrap();
+        connection.close().await.unwrap();
+    }
+
+    fn blob(bytes: &[u8]) -> String {
+        format!("x'{}'", hex::encode(bytes))
     }
 
     async fn flip_tile(&self, level: u8, index: u64) {
@@ -100,6 +108,17 @@ impl Engine for Postgres {
 
     async fn audit(&self) -> Box<dyn LedgerAudit> {
         self.database.audit().ledger
+    }
+
+    // `Schema::execute` passes its SQL as a command-line argument, which is too short for thousands of rows.
+    async fn execute(&self, sql: String) {
+        let mut connection = PgConnection::connect(&self.schema.url()).await.unwrap();
+        sqlx::raw_sql(sqlx::AssertSqlSafe(sql)).execute(&mut connection).await.unwrap();
+        connection.close().await.unwrap();
+    }
+
+    fn blob(bytes: &[u8]) -> String {
+        format!("'\\x{}'::bytea", hex::encode(bytes))
     }
 
     async fn flip_tile(&self, level: u8, index: u64) {

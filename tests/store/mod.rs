@@ -2,9 +2,11 @@
 
 mod append;
 mod candidates;
+mod combinations;
 mod cosignatures;
 mod engine;
 mod growth;
+mod lifecycle;
 mod matters;
 mod nodes;
 mod postgres;
@@ -61,6 +63,17 @@ suite! { both:
     growth {
         tiles_and_edge_follow_the_tree,
         a_second_level_becomes_full,
+    }
+    lifecycle {
+        states_match,
+        due_public_statuses_match,
+        work_lists_match,
+        release_filters_match,
+        legal_filters_match,
+        preconditions_match,
+        repeated_decisions_match,
+        changes_match,
+        a_quarantine_applies_within_its_batch,
     }
     matters {
         cases_and_orders_come_in_pages,
