@@ -101,8 +101,8 @@ pub fn all() -> Vec<Row> {
     })
 }
 
-/// [`all`] without the two combinations that the schema allows but the partial indexes rely on never seeing: an erasure
-/// without its order, and a review of work that has no attestation.
+/// [`all`] without the two combinations that the schema allows but the conditions of the partial indexes ignore: an
+/// erasure without its order, and a review of work that has no attestation, which can never be cleared.
 pub fn consistent() -> Vec<Row> {
     let mut rows = all();
     rows.retain(|row| row.record.ordered || !row.record.erased);
