@@ -76,14 +76,7 @@ pub fn script() -> String {
     tables::names() + &speaking(&CATALOGUES, &SCRIPT)
 }
 
-/// As [`script`], with the messages of one language.
-#[doc(hidden)]
-#[must_use]
-pub fn script_in(language: &str) -> String {
-    tables_in(language) + &code()
-}
-
-/// The first part of [`script_in`]: the messages of one language, and the generated tables.
+/// The first part of [`script`] for one language: its messages, and the generated tables.
 #[doc(hidden)]
 #[must_use]
 pub fn tables_in(language: &str) -> String {

@@ -201,15 +201,8 @@ impl Witness {
         &self.key
     }
 
-    /// Handles the body of `add-checkpoint` at this Unix time, and returns the Ed25519 cosignature. It blocks on the disk.
-    ///
-    /// # Errors
-    /// See [`Refusal`].
-    pub fn add_checkpoint(&self, body: &[u8], now: u64) -> Result<NoteSignature, Refusal> {
-        Ok(self.cosign(body, now)?.swap_remove(0))
-    }
-
-    /// As [`Self::add_checkpoint`], but returns a cosignature for each of its keys, the Ed25519 one first.
+    /// Handles the body of `add-checkpoint` at this Unix time, and returns a cosignature for each of its keys, the Ed25519
+    /// one first. It blocks on the disk.
     ///
     /// # Errors
     /// See [`Refusal`].
