@@ -2,25 +2,24 @@
 //!
 //! Every step is idempotent. Nothing is served meanwhile, and the caller moves the guard only afterwards.
 
+mod access;
 mod bans;
+mod erasing;
 mod journal;
+mod organizations;
+mod outcome;
+mod quarantines;
 mod releases;
 mod statements;
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::sync::Arc;
 
 use attestry_platform::keys::LogSigners;
 use attestry_proof::{
     cose::{ContentType, Subject},
-    format::{Feature, FormatVersion},
+    format::Feature,
     hash::Hash,
-    key::Thumbprint,
-    payload::{
-        Announcement, Payload,
-        fields::{Digest, KeyId, MatterId},
-        genesis::Genesis,
-        succession::Succession,
-    },
+    payload::{Announcement, Payload, fields::Digest, genesis::Genesis, succession::Succession},
     size::LeafIndex,
 };
 use attestry_store::{
@@ -28,102 +27,22 @@ use attestry_store::{
     ledger::{Candidate, Ledger},
 };
 use chrono::{DateTime, Utc};
-use uuid::Uuid;
 
-pub use self::journal::Safeguards;
+use self::journal::Sorted;
+pub(crate) use self::outcome::Doubtful;
+pub use self::{journal::Safeguards, outcome::Recovered};
 use crate::{
     Service, ServiceError,
     kernel::{
         genesis::{genesis_body, timestamp},
         policies::Policies,
-        safeguards::Safeguard,
+        safeguards::{Safeguard, record},
         state::state,
     },
 };
 
 /// Keys or invitations read at a time.
 const PAGE: u32 = 1_000;
-
-/// What a restore applied again.
-#[derive(Clone, Debug, Default, serde::Serialize)]
-#[non_exhaustive]
-pub struct Recovered {
-    /// Withdrawals.
-    pub withdrawals: u64,
-    /// Legal holds placed.
-    pub holds: u64,
-    /// Legal holds that could not be placed again. The work that they may have covered is suspended.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub lost_holds: Vec<MatterId>,
-    /// Legal holds released.
-    pub hold_releases: u64,
-    /// Keys revoked or rotated.
-    pub revocations: u64,
-    /// Keys enrolled. Their holders' names and addresses are lost.
-    pub enrollments: u64,
-    /// Lost keys whose replacement is undone. Their work is suspended.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub undone_replacements: Vec<KeyId>,
-    /// Replacement keys that were revoked later. They cannot be enrolled again.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub revoked_replacements: Vec<KeyId>,
-    /// Keys that single sign-on had suspended.
-    #[serde(skip_serializing_if = "is_zero")]
-    pub suspended_keys: u64,
-    /// Keys that single sign-on had reinstated.
-    #[serde(skip_serializing_if = "is_zero")]
-    pub reinstated_keys: u64,
-    /// Programs whose requirement of a recent sign-in was set, changed or removed.
-    #[serde(skip_serializing_if = "is_zero")]
-    pub sign_in_requirements: u64,
-    /// Erasure orders.
-    pub erasures: u64,
-    /// Submissions that are suspended until a legal officer releases them.
-    pub suspended: u64,
-    /// The cases that suspend them.
-    pub cases: Vec<MatterId>,
-    /// The cases in which officers follow up the recipients of erased work, because the cases that erased it are lost.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub follow_up: Vec<MatterId>,
-    /// Downloaded releases that are lost, and recalled.
-    #[serde(skip_serializing_if = "is_zero")]
-    pub lost_releases: u64,
-    /// The submissions in them that are lost too.
-    #[serde(skip_serializing_if = "is_zero")]
-    pub lost_submissions: u64,
-    /// The format version to which the succession raised the log, if it did.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub raised_format: Option<FormatVersion>,
-}
-
-const fn is_zero(count: &u64) -> bool {
-    *count == 0
-}
-
-/// Restored work that a lost statement may have restricted.
-#[derive(Debug, Default)]
-pub(crate) struct Doubtful {
-    pub everything: bool,
-    pub programs: BTreeSet<String>,
-    pub submissions: BTreeSet<Uuid>,
-    /// Work whose withdrawal could not be logged again.
-    pub withdrawn: BTreeSet<Uuid>,
-    /// Work whose contractor has no valid key, because a replacement was undone.
-    pub keyless: BTreeSet<Uuid>,
-    /// Work that was amended, or whose acceptance was reversed.
-    pub changed: BTreeSet<Uuid>,
-    /// For each key that an undone replacement enrolled, and each key that it was rotated to, the lost key.
-    pub stand_ins: std::collections::BTreeMap<Thumbprint, Thumbprint>,
-    /// The ground of the claim, for those that one quarantined.
-    pub grounds: std::collections::BTreeMap<Uuid, String>,
-}
-
-impl Doubtful {
-    /// The key by which the restored log knows this key's holder.
-    fn restored_key(&self, key: Thumbprint) -> Thumbprint {
-        self.stand_ins.get(&key).copied().unwrap_or(key)
-    }
-}
 
 /// Signs a succession with the checkpoint key, and makes the successor's first entry of it.
 ///
@@ -172,6 +91,7 @@ impl Service {
     /// # Errors
     /// A failing store, vault, journal or log. It can be repeated.
     #[doc(hidden)]
+    #[deny(unused_variables)]
     pub async fn recover(&self, safeguards: &Safeguards) -> Result<Recovered, ServiceError> {
         let mut recovered = Recovered::default();
         let Some(succession) = self.kernel.log.lineage().successions().last() else {
@@ -186,15 +106,33 @@ impl Service {
         self.legal.complete_erasure_journal().await?;
         let mut doubtful =
             Doubtful { everything: !succession.journal_complete, ..Doubtful::default() };
-        let lost = safeguards.since_restore(&*self.kernel.ledger).await?;
-        let (released, restored) = (releases::journaled(lost), LeafIndex(succession.size));
-        Box::pin(self.legal.restore_organizations(lost)).await?;
-        self.restate((lost, &released, restored), &mut recovered, &mut doubtful).await?;
-        Box::pin(self.identity.restore_access_changes(lost, &mut recovered)).await?;
+        // Name every field here, so that a new kind of record does not compile until a step replays it.
+        let Sorted {
+            starts: _,
+            restores: _,
+            statements,
+            quarantines,
+            releases,
+            withdrawals,
+            ban_changes,
+            erasing,
+            organizations,
+            access_changes,
+        } = safeguards.since_restore(&*self.kernel.ledger).await?;
+        let released = releases::journaled(&releases);
+        let quarantines = quarantines::last_by_case(&quarantines);
+        let restored = LeafIndex(succession.size);
+        Box::pin(self.replay_organizations(&organizations)).await?;
+        for statement in statements {
+            self.replay_statement(statement, &released, restored, &mut recovered, &mut doubtful)
+                .await?;
+        }
+        self.replay_quarantines(&quarantines, &mut doubtful).await?;
+        Box::pin(self.replay_access_changes(&access_changes, &mut recovered)).await?;
         (recovered.lost_releases, recovered.lost_submissions) =
-            Box::pin(self.record_lost_work(lost, &released, restored)).await?;
-        Box::pin(self.ban_again(lost, restored, &mut doubtful)).await?;
-        let released_files = Box::pin(self.erased_from_lost_releases(lost, &released)).await?;
+            Box::pin(self.record_lost_work(&withdrawals, &released, restored)).await?;
+        Box::pin(self.replay_bans(&ban_changes, &quarantines, restored, &mut doubtful)).await?;
+        let released_files = Box::pin(self.erased_from_lost_releases(&erasing, &released)).await?;
         recovered.erasures = self.legal.order_lost_erasures(leaf, &released_files).await?;
         self.erase_due().await?;
         self.replay_journal().await?;
@@ -208,7 +146,11 @@ impl Service {
         Box::pin(self.notify_of_lost_releases(&released, succession.journal_complete)).await?;
 
         let (origin, head) = (self.kernel.log.origin().to_owned(), self.kernel.log.head());
-        let done = Safeguard::Restored { origin, size: head.size.0, root: Digest(head.root) };
+        let done = Safeguard::Restored(record::Restored {
+            origin,
+            size: head.size.0,
+            root: Digest(head.root),
+        });
         Safeguard::append_to(self.kernel.log.journal(), &[done])?;
         self.kernel.mark_journal().await;
         Ok(recovered)

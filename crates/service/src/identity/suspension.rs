@@ -18,9 +18,8 @@ use crate::{
     kernel::{
         authorize::{Action, Thing},
         restrictions::{Restriction, is_staff_role},
-        safeguards::Safeguard,
+        safeguards::{Safeguard, record},
     },
-    recovery::Recovered,
 };
 
 /// Ninety days.
@@ -303,13 +302,17 @@ impl IdentityService {
 
     /// The journal comes first, so that a restore cannot lose a change that took effect.
     async fn change_access(&self, changes: Vec<AccessChange>) -> Result<(), ServiceError> {
-        let safeguards =
-            Vec::from_iter(changes.iter().cloned().map(|change| Safeguard::Access { change }));
+        let safeguards = Vec::from_iter(
+            changes.iter().cloned().map(|change| Safeguard::Access(record::Access { change })),
+        );
         Safeguard::append_to(self.kernel.log.journal(), &safeguards)?;
         self.log_access_changes(changes).await
     }
 
-    async fn log_access_changes(&self, changes: Vec<AccessChange>) -> Result<(), ServiceError> {
+    pub(crate) async fn log_access_changes(
+        &self,
+        changes: Vec<AccessChange>,
+    ) -> Result<(), ServiceError> {
         for change in changes {
             let description = change.describe();
             let record =
@@ -318,36 +321,5 @@ impl IdentityService {
             tracing::info!("{description}");
         }
         self.kernel.read_restrictions().await
-    }
-
-    /// Logs again the last journaled change of each key and program, if the restored log lacks it.
-    pub(crate) async fn restore_access_changes(
-        &self,
-        journal: &[Safeguard],
-        recovered: &mut Recovered,
-    ) -> Result<(), ServiceError> {
-        let mut of_keys = BTreeMap::new();
-        let mut of_programs = BTreeMap::new();
-        for record in journal {
-            let Safeguard::Access { change } = record else { continue };
-            match change {
-                AccessChange::KeySuspended { key, .. } | AccessChange::KeyReinstated { key } => {
-                    of_keys.insert(key.0, change)
-                }
-                AccessChange::SignInRequired { program, .. } => of_programs.insert(program, change),
-            };
-        }
-        self.kernel.read_restrictions().await?;
-        let last = of_keys.into_values().chain(of_programs.into_values());
-        let lost =
-            Vec::from_iter(last.filter(|it| !self.kernel.restrictions.is_in_effect(it)).cloned());
-        for change in &lost {
-            match change {
-                AccessChange::KeySuspended { .. } => recovered.suspended_keys += 1,
-                AccessChange::KeyReinstated { .. } => recovered.reinstated_keys += 1,
-                AccessChange::SignInRequired { .. } => recovered.sign_in_requirements += 1,
-            }
-        }
-        self.log_access_changes(lost).await
     }
 }

@@ -4,109 +4,33 @@
 //! A record is durable before its entry is committed, because from then on any node may acknowledge the entry. If the
 //! entry is refused, a second record says so. Payloads are encrypted as in the ledger, under keys that backups have.
 
-use attestry_log::{
-    LogError, Logged,
-    journal::{Journal, JournalError},
-};
+pub(crate) mod record;
+
+use attestry_log::{LogError, Logged};
 use attestry_proof::{
     hash::Hash,
-    payload::fields::{Digest, KeyId, MatterId, SubmissionId},
+    payload::fields::{Digest, SubmissionId},
     size::LeafIndex,
 };
 use attestry_store::ledger::{Candidate, Effect, StoredPayload};
 use attestry_vault::open_payload;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
-use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+pub(crate) use self::record::Safeguard;
 use super::{Kernel, own_ids::REFUSED_FILES};
 use crate::ServiceError;
 
 /// Submissions in one record.
 const SUBMISSIONS_MAX: u32 = 10_000;
 
-/// One record, stored as JSON.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(tag = "type", rename_all = "kebab-case")]
-pub(crate) enum Safeguard {
-    /// A service started at this head, so the journal has everything after it. `first` is the leaf hash of entry 0.
-    Started { first: Digest, size: u64, root: Digest },
-    /// An entry and its payload, in base64. The payload is encrypted under the key of `under`, or is public.
-    Statement { leaf: Digest, entry: String, payload: String, under: Option<SubmissionId> },
-    /// Submissions that a case quarantines from this entry on; none if the entry ends the quarantine. An entry
-    /// that amends a submission or reverses its acceptance has that submission as its case: losing it suspends the work too.
-    Quarantine { leaf: Digest, issued_at: i64, case: MatterId, submissions: Vec<SubmissionId> },
-    /// Some members of a release, by owner, from before its first download. `payload` is its statement's, in base64.
-    Released {
-        release: SubmissionId,
-        stated: Digest,
-        payload: String,
-        members: Vec<(KeyId, Vec<SubmissionId>)>,
-    },
-    /// A case is about to erase files of a submission, or a claim on the ground `claim` quarantines them. `files` are keyed fingerprints,
-    /// `texts` recognize edited copies, and `copies` are the submissions that had any at the time.
-    Banned {
-        case: MatterId,
-        submission: SubmissionId,
-        owner: Option<KeyId>,
-        claim: Option<String>,
-        files: Vec<Digest>,
-        texts: Vec<(Digest, Vec<i64>)>,
-        copies: Vec<SubmissionId>,
-    },
-    /// The entry `order` erases files of a submission that recipients have. `files` are their digests, in base64, encrypted
-    /// under the submission's key.
-    Erasing { order: Digest, submission: SubmissionId, files: String },
-    /// The entry withdraws the whole submission. Its payload is lost if the submission is.
-    Withdrawn { leaf: Digest, submission: SubmissionId },
-    /// An officer lifted the ban on the file with this fingerprint.
-    Lifted { file: Digest },
-    /// A change to organizations. `changes` is its JSON in base64, encrypted under the key of the bans and bound to `nonce`.
-    Organizations { nonce: Digest, changes: String },
-    /// A key was suspended or reinstated, or a program's sign-in requirement changed.
-    Access { change: attestry_proof::record::AccessChange },
-    /// The entry of an earlier record was not logged.
-    Refused { leaf: Digest },
-    /// A restore applied all earlier records, and the log continued from this head under this origin.
-    Restored { origin: String, size: u64, root: Digest },
-}
-
-impl Safeguard {
-    pub(crate) fn append_to(journal: &dyn Journal, records: &[Self]) -> Result<(), JournalError> {
-        if records.is_empty() {
-            return Ok(());
-        }
-        // Serializing fails only for maps with keys that are not strings.
-        let encode = |record: &Self| serde_json::to_vec(record).unwrap_or_default();
-        journal.append_safeguards(&records.iter().map(encode).collect::<Vec<_>>())
-    }
-
-    fn quarantine(candidate: &Candidate, case: Uuid, submissions: &[Uuid]) -> Self {
-        Self::Quarantine {
-            leaf: Digest(candidate.leaf_hash),
-            issued_at: candidate.issued_at,
-            case: SubmissionId(case),
-            submissions: submissions.iter().copied().map(SubmissionId).collect(),
-        }
-    }
-
-    /// The leaf hash of the entry that it protects.
-    pub(crate) const fn leaf(&self) -> Option<Hash> {
-        match self {
-            Self::Statement { leaf, .. }
-            | Self::Quarantine { leaf, .. }
-            | Self::Withdrawn { leaf, .. } => Some(leaf.0),
-            Self::Started { .. }
-            | Self::Access { .. }
-            | Self::Banned { .. }
-            | Self::Erasing { .. }
-            | Self::Lifted { .. }
-            | Self::Organizations { .. }
-            | Self::Released { .. }
-            | Self::Refused { .. }
-            | Self::Restored { .. } => None,
-        }
-    }
+fn quarantine(candidate: &Candidate, case: Uuid, submissions: &[Uuid]) -> Safeguard {
+    Safeguard::Quarantine(record::Quarantine {
+        leaf: Digest(candidate.leaf_hash),
+        issued_at: candidate.issued_at,
+        case: SubmissionId(case),
+        submissions: submissions.iter().copied().map(SubmissionId).collect(),
+    })
 }
 
 /// Whether the effect can change what a restore must keep.
@@ -161,11 +85,11 @@ impl Kernel {
         let digests = Vec::from_iter(files.iter().flat_map(|file| file.0));
         let key = self.vault.existing_key(submission).await?;
         let files = STANDARD.encode(self.vault.seal_payload(&key, submission, &order, &digests)?);
-        let record = Safeguard::Erasing {
+        let record = Safeguard::Erasing(record::Erasing {
             order: Digest(order),
             submission: SubmissionId(submission),
             files,
-        };
+        });
         Ok(Some(record))
     }
 
@@ -215,7 +139,9 @@ impl Kernel {
         for (candidate, amended) in entries {
             let own = self.journal_records(candidate, *amended).await?;
             if !own.is_empty() {
-                refusals.push(Safeguard::Refused { leaf: Digest(candidate.leaf_hash) });
+                refusals.push(Safeguard::Refused(record::Refused {
+                    leaf: Digest(candidate.leaf_hash),
+                }));
             }
             records.extend(own);
         }
@@ -234,15 +160,17 @@ impl Kernel {
         }
         Ok(if is_event(candidate) || candidate.effects.iter().any(is_restated) {
             let withdrawn = candidate.effects.iter().find_map(|effect| match effect {
-                Effect::Withdraw { submission, purposes: None } => Some(Safeguard::Withdrawn {
-                    leaf: Digest(candidate.leaf_hash),
-                    submission: SubmissionId(*submission),
-                }),
+                Effect::Withdraw { submission, purposes: None } => {
+                    Some(Safeguard::Withdrawn(record::Withdrawn {
+                        leaf: Digest(candidate.leaf_hash),
+                        submission: SubmissionId(*submission),
+                    }))
+                }
                 _ => None,
             });
             std::iter::once(self.statement_record(candidate).await?).chain(withdrawn).collect()
         } else if let Some(submission) = amended.or(self.no_longer_accepted(candidate).await?) {
-            vec![Safeguard::quarantine(candidate, submission, &[submission])]
+            vec![quarantine(candidate, submission, &[submission])]
         } else {
             self.quarantine_records(candidate).await?
         })
@@ -286,12 +214,12 @@ impl Kernel {
             // A withdrawal is under its submission's key, so an erasure reaches this copy too.
             StoredPayload::Sealed { under, body } => (body.clone(), *under),
         };
-        Ok(Safeguard::Statement {
+        Ok(Safeguard::Statement(record::Statement {
             leaf: Digest(candidate.leaf_hash),
             entry: STANDARD.encode(&candidate.entry),
             payload: STANDARD.encode(payload),
             under: under.map(SubmissionId),
-        })
+        }))
     }
 
     async fn quarantine_records(
@@ -304,7 +232,7 @@ impl Kernel {
             _ => None,
         });
         let Some((case, new_list, lock)) = change else { return Ok(Vec::new()) };
-        let record = |submissions: &[Uuid]| Safeguard::quarantine(candidate, case, submissions);
+        let record = |submissions: &[Uuid]| quarantine(candidate, case, submissions);
         let is_locked = match lock {
             Some(false) => return Ok(vec![record(&[])]),
             Some(true) => true,
@@ -347,7 +275,11 @@ impl Kernel {
         let head = self.log.head();
         let marked = async {
             let first = Digest(self.entry(LeafIndex(0)).await?.leaf_hash);
-            let mark = Safeguard::Started { first, size: head.size.0, root: Digest(head.root) };
+            let mark = Safeguard::Started(record::Started {
+                first,
+                size: head.size.0,
+                root: Digest(head.root),
+            });
             Ok::<(), ServiceError>(Safeguard::append_to(self.log.journal(), &[mark])?)
         };
         if let Err(error) = marked.await {

@@ -1,31 +1,42 @@
 //! Bans files again whose erasure or quarantine a restore lost together with the files.
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 
 use attestry_proof::{hash::Hash, size::LeafIndex};
 use attestry_store::clearance::duplicates::TextBan;
+use uuid::Uuid;
 
-use super::{Doubtful, journal::last_quarantines};
-use crate::{Service, ServiceError, kernel::safeguards::Safeguard};
+use super::{outcome::Doubtful, quarantines::LastQuarantine};
+use crate::{
+    Service, ServiceError,
+    kernel::safeguards::record::{Banned, Lifted},
+};
+
+/// Both kinds share one list, because lifting a ban cancels only the bans before it.
+pub(super) enum BanChange<'a> {
+    Banned(&'a Banned),
+    Lifted(&'a Lifted),
+}
 
 impl Service {
     /// Applies the journaled bans that were not lifted. A claim on lost files becomes a ban, since nothing is left to
     /// compare copies with, and the copies that were known become doubtful.
-    pub(super) async fn ban_again(
+    pub(super) async fn replay_bans(
         &self,
-        records: &[Safeguard],
+        changes: &[BanChange<'_>],
+        quarantined: &BTreeMap<Uuid, LastQuarantine>,
         restored: LeafIndex,
         doubtful: &mut Doubtful,
     ) -> Result<(), ServiceError> {
         let Some(store) = self.intake.duplicates() else { return Ok(()) };
-        let (mut lifted, quarantined) = (HashSet::<Hash>::new(), last_quarantines(records));
-        for record in records.iter().rev() {
-            if let Safeguard::Lifted { file } = record {
-                lifted.insert(file.0);
-            }
-            let Safeguard::Banned { case, submission, claim, files, texts, copies, .. } = record
-            else {
-                continue;
+        let mut lifted = HashSet::<Hash>::new();
+        for change in changes.iter().rev() {
+            let Banned { case, submission, claim, files, texts, copies, .. } = match *change {
+                BanChange::Banned(ban) => ban,
+                BanChange::Lifted(Lifted { file }) => {
+                    lifted.insert(file.0);
+                    continue;
+                }
             };
             let (id, mut left_out) = (submission.0, lifted.clone());
             let is_lost =

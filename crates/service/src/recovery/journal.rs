@@ -1,26 +1,66 @@
-//! What the journal of safeguards says about a restored ledger.
+//! Reads the safeguards journal for a restore, and sorts its records by kind.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use attestry_log::journal::{GAP, Journal};
-use attestry_proof::{
-    cose::{ContentType, SignedStatement, Subject},
-    hash::Hash,
-    key::Thumbprint,
-    size::LeafIndex,
-};
+use attestry_log::journal::Journal;
+use attestry_proof::{hash::Hash, size::LeafIndex};
 use attestry_store::ledger::{Ledger, StoreError};
-use uuid::Uuid;
 
-use super::statements::decode;
-use crate::{ServiceError, kernel::safeguards::Safeguard};
+use super::bans::BanChange;
+use crate::{
+    ServiceError,
+    kernel::safeguards::{Safeguard, record},
+};
 
-/// The journal's records, without those of entries that were refused.
+/// Records by kind, oldest first, without those of entries that the log refused.
+#[derive(Default)]
+pub(super) struct Sorted<'a> {
+    pub starts: Vec<&'a record::Started>,
+    /// Each with its index among the records.
+    pub restores: Vec<(usize, &'a record::Restored)>,
+    pub statements: Vec<&'a record::Statement>,
+    pub quarantines: Vec<&'a record::Quarantine>,
+    pub releases: Vec<&'a record::Released>,
+    pub withdrawals: Vec<&'a record::Withdrawn>,
+    pub ban_changes: Vec<BanChange<'a>>,
+    pub erasing: Vec<&'a record::Erasing>,
+    pub organizations: Vec<&'a record::Organizations>,
+    pub access_changes: Vec<&'a record::Access>,
+}
+
+impl<'a> Sorted<'a> {
+    fn new(records: &'a [Safeguard]) -> Self {
+        let mut sorted = Self::default();
+        for (index, record) in records.iter().enumerate() {
+            // No wildcard: every kind needs a list, and `Service::recover` must use every list.
+            match record {
+                Safeguard::Started(it) => sorted.starts.push(it),
+                Safeguard::Restored(it) => sorted.restores.push((index, it)),
+                Safeguard::Statement(it) => sorted.statements.push(it),
+                Safeguard::Quarantine(it) => sorted.quarantines.push(it),
+                Safeguard::Released(it) => sorted.releases.push(it),
+                Safeguard::Withdrawn(it) => sorted.withdrawals.push(it),
+                Safeguard::Banned(it) => sorted.ban_changes.push(BanChange::Banned(it)),
+                Safeguard::Lifted(it) => sorted.ban_changes.push(BanChange::Lifted(it)),
+                Safeguard::Erasing(it) => sorted.erasing.push(it),
+                Safeguard::Organizations(it) => sorted.organizations.push(it),
+                Safeguard::Access(it) => sorted.access_changes.push(it),
+                // Cancels every kind that `Kernel::append` writes for an entry.
+                Safeguard::Refused(refused) => {
+                    sorted.statements.retain(|it| it.leaf != refused.leaf);
+                    sorted.quarantines.retain(|it| it.leaf != refused.leaf);
+                    sorted.withdrawals.retain(|it| it.leaf != refused.leaf);
+                }
+            }
+        }
+        sorted
+    }
+}
+
+/// The journal's records.
 #[derive(Debug, Default)]
 pub struct Safeguards {
     records: Vec<Safeguard>,
-    /// The size and root at each start of a service since the journal last lost records.
-    starts: Vec<(u64, Hash)>,
+    /// The index of the first record after the last gap.
+    complete_from: usize,
 }
 
 impl Safeguards {
@@ -29,82 +69,40 @@ impl Safeguards {
     /// # Errors
     /// The journal fails, or has a record that this version does not know.
     pub fn read(journal: &dyn Journal) -> Result<Self, ServiceError> {
-        let mut records: Vec<Safeguard> = Vec::new();
-        let mut starts = Vec::new();
+        let mut read = Self::default();
         for bytes in journal.safeguards()? {
-            if bytes == GAP {
-                starts.clear();
-                continue;
-            }
-            let record = serde_json::from_slice(&bytes).map_err(|error| {
-                let reason = format!("{error}; use the version of Attestry that wrote it");
-                ServiceError::Malformed { what: "journal of safeguards", reason }
-            })?;
-            if let Safeguard::Started { size, root, .. } = &record {
-                starts.push((*size, root.0));
-            }
-            match record {
-                Safeguard::Refused { leaf } => records.retain(|it| it.leaf() != Some(leaf.0)),
-                record => records.push(record),
+            match Safeguard::parse(&bytes)? {
+                Some(record) => read.records.push(record),
+                None => read.complete_from = read.records.len(),
             }
         }
-        Ok(Self { records, starts })
+        Ok(read)
     }
 
     /// Whether it belongs to another log than the one whose entry 0 has this leaf hash.
     #[must_use]
     pub fn is_foreign(&self, own: Hash) -> bool {
-        let is_other =
-            |it: &Safeguard| matches!(it, Safeguard::Started { first, .. } if first.0 != own);
-        self.records.iter().any(is_other)
+        Sorted::new(&self.records).starts.iter().any(|start| start.first.0 != own)
     }
 
     /// The origins that earlier restores began, oldest first.
     #[must_use]
     pub fn successors(&self) -> Vec<String> {
-        let origins = self.records.iter().filter_map(|record| match record {
-            Safeguard::Restored { origin, .. } => Some(origin.clone()),
-            _ => None,
-        });
-        let mut origins: Vec<String> = origins.collect();
+        let restores = Sorted::new(&self.records).restores;
+        let mut origins = Vec::from_iter(restores.iter().map(|(_, it)| it.origin.clone()));
         origins.dedup();
         origins
     }
 
-    /// The keys that submitted a banned file, given by its fingerprint.
-    pub(crate) fn owners_of_banned(&self, fingerprint: Hash) -> Vec<Thumbprint> {
-        let owner = |record: &Safeguard| match record {
-            Safeguard::Banned { owner, files, .. }
-                if files.iter().any(|file| file.0 == fingerprint) =>
-            {
-                owner.map(|key| key.0)
-            }
-            _ => None,
-        };
-        self.records.iter().filter_map(owner).collect()
-    }
-
-    /// Whether it records a revocation of this key, which a restore may have been unable to log again.
-    pub(crate) fn has_revoked(&self, key: Thumbprint) -> Result<bool, ServiceError> {
-        for record in &self.records {
-            let Safeguard::Statement { entry, .. } = record else { continue };
-            let statement = SignedStatement::parse_entry(&decode(entry)?)?;
-            let header = statement.header();
-            if header.content_type == ContentType::KeyRevoked && header.subject == Subject::Key(key)
-            {
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-
-    /// Whether it has been written without a gap since the ledger ends, or longer.
+    /// Whether it has no gap since a head that the ledger contains. If not, a restore suspends all work. A journal that
+    /// keeps no safeguards has no record of a start, so it never qualifies.
     ///
     /// # Errors
     /// A failing store.
     pub async fn reaches_back_to(&self, ledger: &dyn Ledger) -> Result<bool, StoreError> {
-        for &(size, root) in &self.starts {
-            if had_head(ledger, size, root).await? {
+        let starts = Sorted::new(&self.records[self.complete_from..]).starts;
+        for start in starts {
+            if had_head(ledger, start.size, start.root.0).await? {
                 return Ok(true);
             }
         }
@@ -115,15 +113,14 @@ impl Safeguards {
     pub(super) async fn since_restore(
         &self,
         ledger: &dyn Ledger,
-    ) -> Result<&[Safeguard], StoreError> {
-        for (place, record) in self.records.iter().enumerate().rev() {
-            if let Safeguard::Restored { size, root, .. } = record
-                && had_head(ledger, *size, root.0).await?
-            {
-                return Ok(&self.records[place + 1..]);
+    ) -> Result<Sorted<'_>, StoreError> {
+        let all = Sorted::new(&self.records);
+        for &(index, restore) in all.restores.iter().rev() {
+            if had_head(ledger, restore.size, restore.root.0).await? {
+                return Ok(Sorted::new(&self.records[index + 1..]));
             }
         }
-        Ok(&self.records)
+        Ok(all)
     }
 }
 
@@ -132,25 +129,21 @@ async fn had_head(ledger: &dyn Ledger, size: u64, root: Hash) -> Result<bool, St
     Ok(batch.is_some_and(|batch| batch.size.0 == size && batch.root == root))
 }
 
-/// An entry that changed what a case quarantines.
-#[derive(Default)]
-pub(super) struct Quarantine {
-    pub issued_at: i64,
-    pub leaf: Hash,
-    pub submissions: BTreeSet<Uuid>,
-}
+#[cfg(test)]
+mod tests {
+    use attestry_proof::payload::fields::{Digest, SubmissionId};
 
-/// The last such entry of each case. A long list spans several records.
-pub(super) fn last_quarantines(records: &[Safeguard]) -> BTreeMap<Uuid, Quarantine> {
-    let mut cases = BTreeMap::<Uuid, Quarantine>::new();
-    for record in records {
-        let Safeguard::Quarantine { leaf, issued_at, case, submissions } = record else { continue };
-        let last = cases.entry(case.0).or_default();
-        if last.leaf != leaf.0 {
-            *last =
-                Quarantine { issued_at: *issued_at, leaf: leaf.0, submissions: BTreeSet::new() };
-        }
-        last.submissions.extend(submissions.iter().map(|id| id.0));
+    use super::*;
+
+    #[test]
+    fn a_refusal_cancels_only_earlier_records_of_its_entry() {
+        let withdrawn = |byte| {
+            let submission = SubmissionId(uuid::Uuid::nil());
+            Safeguard::Withdrawn(record::Withdrawn { leaf: Digest(Hash([byte; 32])), submission })
+        };
+        let refused = Safeguard::Refused(record::Refused { leaf: Digest(Hash([1; 32])) });
+        let records = [withdrawn(1), withdrawn(2), refused, withdrawn(1)];
+        let kept = Sorted::new(&records).withdrawals;
+        assert_eq!(Vec::from_iter(kept.iter().map(|it| it.leaf.0.0[0])), [2, 1]);
     }
-    cases
 }

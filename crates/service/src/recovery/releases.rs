@@ -17,15 +17,18 @@ use attestry_store::{
     ledger::{Effect, Precondition, PublicWord, PurposeSet},
     releases::ReleaseDraft,
 };
-use attestry_vault::open_payload;
 use uuid::Uuid;
 
-use super::{PAGE, statements::decode};
 use crate::{
     Service, ServiceError,
-    kernel::{genesis::timestamp, safeguards::Safeguard},
+    kernel::{
+        genesis::timestamp,
+        safeguards::record::{Released, Withdrawn, decode},
+    },
     notifications::outbox::Recipient,
 };
+
+const KEYS_PER_PAGE: u32 = 1_000;
 
 const UNKNOWN_DOWNLOADS: [&str; 2] = [
     "Check your downloaded releases: the service was restored from a backup",
@@ -43,14 +46,13 @@ pub(super) struct Journaled<'a> {
     leaf: Hash,
     payload: &'a str,
     /// Its members and their owners.
-    members: BTreeMap<Uuid, Thumbprint>,
+    pub members: BTreeMap<Uuid, Thumbprint>,
 }
 
 /// The downloaded releases in these records, by ID.
-pub(super) fn journaled(records: &[Safeguard]) -> BTreeMap<Uuid, Journaled<'_>> {
+pub(super) fn journaled<'a>(records: &[&'a Released]) -> BTreeMap<Uuid, Journaled<'a>> {
     let mut releases = BTreeMap::new();
-    for record in records {
-        let Safeguard::Released { release, stated, payload, members } = record else { continue };
+    for Released { release, stated, payload, members } in records.iter().copied() {
         let new = || Journaled { leaf: stated.0, payload, members: BTreeMap::new() };
         let known = &mut releases.entry(release.0).or_insert_with(new).members;
         known.extend(members.iter().flat_map(|(owner, ids)| ids.iter().map(|id| (id.0, owner.0))));
@@ -99,14 +101,11 @@ impl Service {
     /// Returns how many releases and submissions are lost.
     pub(super) async fn record_lost_work(
         &self,
-        records: &[Safeguard],
+        withdrawals: &[&Withdrawn],
         releases: &BTreeMap<Uuid, Journaled<'_>>,
         restored: LeafIndex,
     ) -> Result<(u64, u64), ServiceError> {
-        let withdrawn = BTreeSet::from_iter(records.iter().filter_map(|record| match record {
-            Safeguard::Withdrawn { submission, .. } => Some(submission.0),
-            _ => None,
-        }));
+        let withdrawn = BTreeSet::from_iter(withdrawals.iter().map(|it| it.submission.0));
         let (mut lost_releases, mut lost_work) = (0, BTreeSet::new());
         for (id, release) in releases {
             if !self.releases.is_lost(*id).await? {
@@ -132,33 +131,6 @@ impl Service {
         }
         self.notify_contractors(&lost_work).await?;
         Ok((lost_releases, lost_work.len() as u64))
-    }
-
-    /// The files that lost orders erased from members of lost releases, by the order's leaf hash. The restored ledger may never
-    /// have had these files, but the recipients do.
-    pub(super) async fn erased_from_lost_releases(
-        &self,
-        records: &[Safeguard],
-        releases: &BTreeMap<Uuid, Journaled<'_>>,
-    ) -> Result<BTreeMap<Hash, Vec<Hash>>, ServiceError> {
-        let mut erased = BTreeMap::new();
-        for record in records {
-            let Safeguard::Erasing { order, submission, files } = record else { continue };
-            let (id, mut is_released) = (submission.0, false);
-            for (release, _) in releases.iter().filter(|(_, it)| it.members.contains_key(&id)) {
-                is_released |= self.releases.is_lost(*release).await?;
-            }
-            let stored = self.kernel.ledger.submission(id).await?;
-            if is_released
-                && stored
-                    .is_some_and(|it| it.lifecycle().has_content() && !it.lifecycle().is_lost())
-            {
-                let key = self.kernel.vault.existing_key(id).await?;
-                let digests = open_payload(&key, id, &order.0, &decode(files)?)?;
-                erased.insert(order.0, digests.chunks(32).filter_map(Hash::from_slice).collect());
-            }
-        }
-        Ok(erased)
     }
 
     async fn record_lost_submission(
@@ -264,7 +236,7 @@ impl Service {
         }
         let (mut from, mut consumers) = (LeafIndex(0), BTreeSet::new());
         loop {
-            let keys = self.kernel.ledger.keys(from, PAGE).await?;
+            let keys = self.kernel.ledger.keys(from, KEYS_PER_PAGE).await?;
             let Some(last) = keys.last() else { break };
             from = LeafIndex(last.enrolled.0 + 1);
             let is_consumer =

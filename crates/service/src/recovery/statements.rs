@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use attestry_proof::payload::access::Access;
 use attestry_proof::{
-    cose::{SignedStatement, Subject},
+    cose::Subject,
     hash::Hash,
     key::Thumbprint,
     payload::{
@@ -22,24 +22,22 @@ use attestry_store::{
     legal::Held,
 };
 use attestry_vault::open_payload;
-use base64::{Engine as _, engine::general_purpose::STANDARD};
 use uuid::Uuid;
 
-use super::{Doubtful, Recovered, journal::last_quarantines, releases::Journaled};
+use super::{
+    outcome::{Doubtful, Recovered},
+    releases::Journaled,
+};
 use crate::{
     Service, ServiceError,
     kernel::{
-        case_access::OPERATIONS, judgement::Judgement, own_ids::is_own_id, safeguards::Safeguard,
+        case_access::OPERATIONS,
+        judgement::Judgement,
+        own_ids::is_own_id,
+        safeguards::record::{Statement, decode},
         sealing::sealing_id,
     },
 };
-
-pub(super) fn decode(text: &str) -> Result<Vec<u8>, ServiceError> {
-    STANDARD.decode(text).map_err(|error| ServiceError::Malformed {
-        what: "journal of safeguards",
-        reason: error.to_string(),
-    })
-}
 
 /// `None` if the restored state refuses it, as opposed to failing.
 fn if_allowed<T>(judged: Result<T, ServiceError>) -> Result<Option<T>, ServiceError> {
@@ -54,41 +52,20 @@ fn if_allowed<T>(judged: Result<T, ServiceError>) -> Result<Option<T>, ServiceEr
     }
 }
 
-/// The journal's records since the backup, the downloaded releases among them, and the size of the restored log.
-type Lost<'a> = (&'a [Safeguard], &'a BTreeMap<Uuid, Journaled<'a>>, LeafIndex);
-
 impl Service {
-    /// Goes through the records in order. What cannot be logged again makes the work that it was about doubtful.
-    pub(super) async fn restate(
+    /// Logs the statement again if the restored log, of size `restored`, lacks it. If that is not possible, the work that it
+    /// was about becomes doubtful.
+    pub(super) async fn replay_statement(
         &self,
-        lost @ (records, ..): Lost<'_>,
+        record: &Statement,
+        released: &BTreeMap<Uuid, Journaled<'_>>,
+        restored: LeafIndex,
         recovered: &mut Recovered,
         doubtful: &mut Doubtful,
     ) -> Result<(), ServiceError> {
-        for record in records {
-            let Safeguard::Statement { entry, payload, under, .. } = record else { continue };
-            let statement = SignedStatement::parse_entry(&decode(entry)?)?;
-            let stored = (decode(payload)?, under.map(|id| id.0));
-            self.restate_one((&statement, stored), lost, recovered, doubtful).await?;
-        }
-        for (case, last) in last_quarantines(records) {
-            if self.kernel.ledger.find_statement(last.issued_at, last.leaf).await?.is_none() {
-                let is_change = last.submissions.contains(&case);
-                let doubted =
-                    if is_change { &mut doubtful.changed } else { &mut doubtful.submissions };
-                doubted.extend(last.submissions);
-            }
-        }
-        Ok(())
-    }
-
-    async fn restate_one(
-        &self,
-        (statement, (stored, under)): (&SignedStatement, (Vec<u8>, Option<Uuid>)),
-        (_, released, restored): Lost<'_>,
-        recovered: &mut Recovered,
-        doubtful: &mut Doubtful,
-    ) -> Result<(), ServiceError> {
+        let statement = record.parse_entry()?;
+        let stored = decode(&record.payload)?;
+        let under = record.under.map(|id| id.0);
         let (kernel, header) = (&self.kernel, statement.header());
         let (leaf_hash, digest) = (statement.leaf_hash(), statement.payload_digest());
         if kernel.ledger.find_statement(header.issued_at, leaf_hash).await?.is_some() {

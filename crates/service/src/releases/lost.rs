@@ -12,7 +12,10 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use uuid::Uuid;
 
 use super::{MEMBERS_PER_PAGE, ReleaseTold, ReleasesService};
-use crate::{ServiceError, kernel::safeguards::Safeguard};
+use crate::{
+    ServiceError,
+    kernel::safeguards::{Safeguard, record},
+};
 
 impl ReleasesService {
     /// The payload of a release's statement, if a restore lost that.
@@ -67,12 +70,12 @@ impl ReleasesService {
                 owners.entry(owner).or_default().push(SubmissionId(record.id));
             }
             let members = owners.into_iter().map(|(owner, ids)| (KeyId(owner), ids)).collect();
-            let record = Safeguard::Released {
+            let record = Safeguard::Released(record::Released {
                 release: SubmissionId(id),
                 stated,
                 payload: payload.clone(),
                 members,
-            };
+            });
             Safeguard::append_to(self.kernel.log.journal(), &[record])?;
         }
     }

@@ -25,8 +25,10 @@ use super::{
     similar::{Examined, Reach},
 };
 use crate::{
-    ServiceError, clearance::ClearanceService, intake::common::is_common,
-    kernel::safeguards::Safeguard,
+    ServiceError,
+    clearance::ClearanceService,
+    intake::common::is_common,
+    kernel::safeguards::{Safeguard, record},
 };
 
 /// Fingerprints in one record of the journal.
@@ -133,14 +135,16 @@ impl ClearanceService {
         let mut texts =
             Vec::from_iter(texts.into_iter().map(|it| (Digest(it.fingerprint), it.marks)));
         let mut copies = Vec::from_iter(copies.iter().copied().map(SubmissionId));
-        Ok(Vec::from_iter(fingerprints.chunks(FILES_PER_RECORD).map(|files| Safeguard::Banned {
-            case: SubmissionId(case),
-            submission: SubmissionId(submission),
-            owner,
-            claim: claim.clone(),
-            files: files.iter().copied().map(Digest).collect(),
-            texts: std::mem::take(&mut texts),
-            copies: std::mem::take(&mut copies),
+        Ok(Vec::from_iter(fingerprints.chunks(FILES_PER_RECORD).map(|files| {
+            Safeguard::Banned(record::Banned {
+                case: SubmissionId(case),
+                submission: SubmissionId(submission),
+                owner,
+                claim: claim.clone(),
+                files: files.iter().copied().map(Digest).collect(),
+                texts: std::mem::take(&mut texts),
+                copies: std::mem::take(&mut copies),
+            })
         })))
     }
 

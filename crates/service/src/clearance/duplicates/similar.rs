@@ -10,7 +10,7 @@ use attestry_proof::{hash::Hash, payload::flags::Flag};
 use attestry_store::{clearance::duplicates::FlaggedFile, ledger::SubmissionRecord};
 use uuid::Uuid;
 
-use crate::kernel::safeguards::Safeguard;
+use crate::kernel::safeguards::{Safeguard, record};
 
 use super::{Contents, DISTINCTIVE_BYTES_MIN, Overlap};
 use crate::{ServiceError, clearance::ClearanceService, intake::example::Example};
@@ -180,7 +180,7 @@ impl ClearanceService {
                 caused.extend(bans.iter().any(|(ban, _)| *ban == fingerprint).then_some(flag));
             }
         }
-        let lifted = Safeguard::Lifted { file: Digest(fingerprint) };
+        let lifted = Safeguard::Lifted(record::Lifted { file: Digest(fingerprint) });
         Safeguard::append_to(self.kernel.log.journal(), &[lifted])?;
         self.decide_again(self.intake.lift(fingerprint, sha256, caused).await?).await;
         Ok(())

@@ -18,7 +18,6 @@ use attestry_proof::{
     record::{Content, Organization, OrganizationChanges},
 };
 use attestry_store::ledger::{KeyRecord, SubmissionRecord};
-use attestry_vault::open_payload;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use futures_util::future::try_join_all;
 use uuid::Uuid;
@@ -32,7 +31,7 @@ use crate::{
         access::Stated,
         authorize::{Action, Thing},
         case_access::OPERATIONS,
-        safeguards::Safeguard,
+        safeguards::{Safeguard, record},
     },
 };
 
@@ -261,7 +260,10 @@ impl LegalService {
                 &nonce,
                 &bytes,
             )?);
-            safeguards.push(Safeguard::Organizations { nonce: Digest(nonce), changes });
+            safeguards.push(Safeguard::Organizations(record::Organizations {
+                nonce: Digest(nonce),
+                changes,
+            }));
         }
         Ok(Safeguard::append_to(self.kernel.log.journal(), &safeguards)?)
     }
@@ -288,20 +290,10 @@ impl LegalService {
     /// Logs again the journaled changes that a restored log lacks.
     pub(crate) async fn restore_organizations(
         &self,
-        journal: &[Safeguard],
+        journaled: Vec<OrganizationChanges>,
     ) -> Result<(), ServiceError> {
         let mut updates = Updates::new();
-        for record in journal {
-            let Safeguard::Organizations { nonce, changes } = record else { continue };
-            let key = self.kernel.vault.existing_key(REFUSED_FILES).await?;
-            let bytes = open_payload(
-                &key,
-                REFUSED_FILES,
-                &nonce.0,
-                &STANDARD.decode(changes).map_err(invalid)?,
-            )?;
-            let OrganizationChanges { program, requested_by, saved, removed } =
-                serde_json::from_slice(&bytes).map_err(invalid)?;
+        for OrganizationChanges { program, requested_by, saved, removed } in journaled {
             let states = removed
                 .into_iter()
                 .map(|name| (name, None))

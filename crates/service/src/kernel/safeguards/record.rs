@@ -1,0 +1,204 @@
+//! The records of the safeguards journal. Their JSON is a stored format, so names and the order of fields never change.
+
+use attestry_log::journal::{GAP, Journal, JournalError};
+use attestry_proof::{
+    cose::SignedStatement,
+    payload::fields::{Digest, KeyId, MatterId, SubmissionId},
+    record::AccessChange,
+};
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use serde::{Deserialize, Serialize};
+
+use crate::ServiceError;
+
+/// One record of the journal. `recovery::journal::Sorted` assigns each kind to the code that replays it.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(tag = "type", rename_all = "kebab-case")]
+pub(crate) enum Safeguard {
+    Started(Started),
+    Statement(Statement),
+    Quarantine(Quarantine),
+    Released(Released),
+    Banned(Banned),
+    Erasing(Erasing),
+    Withdrawn(Withdrawn),
+    Lifted(Lifted),
+    Organizations(Organizations),
+    Access(Access),
+    Refused(Refused),
+    Restored(Restored),
+}
+
+/// A service started at this head, so the journal has everything after it. `first` is the leaf hash of entry 0.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Started {
+    pub first: Digest,
+    pub size: u64,
+    pub root: Digest,
+}
+
+/// An entry and its payload, in base64. The payload is encrypted under the key of `under`, or is public.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Statement {
+    pub leaf: Digest,
+    pub entry: String,
+    pub payload: String,
+    pub under: Option<SubmissionId>,
+}
+
+/// Submissions that a case quarantines from this entry on; none if the entry ends the quarantine. An entry
+/// that amends a submission or reverses its acceptance has that submission as its case: losing it suspends the work too.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Quarantine {
+    pub leaf: Digest,
+    pub issued_at: i64,
+    pub case: MatterId,
+    pub submissions: Vec<SubmissionId>,
+}
+
+/// Some members of a release, by owner, written before its first download. `stated` and `payload` are the leaf hash and
+/// the base64 payload of the release's statement.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Released {
+    pub release: SubmissionId,
+    pub stated: Digest,
+    pub payload: String,
+    pub members: Vec<(KeyId, Vec<SubmissionId>)>,
+}
+
+/// A case is about to erase files of a submission, or a claim on the ground `claim` quarantines them. `files` are keyed fingerprints,
+/// `texts` recognize edited copies, and `copies` are the submissions that had a copy at the time.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Banned {
+    pub case: MatterId,
+    pub submission: SubmissionId,
+    pub owner: Option<KeyId>,
+    pub claim: Option<String>,
+    pub files: Vec<Digest>,
+    pub texts: Vec<(Digest, Vec<i64>)>,
+    pub copies: Vec<SubmissionId>,
+}
+
+/// The entry `order` erases files of a submission that recipients have. `files` are their digests, in base64, encrypted
+/// under the submission's key.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Erasing {
+    pub order: Digest,
+    pub submission: SubmissionId,
+    pub files: String,
+}
+
+/// The entry withdraws the whole submission. This is readable even if a restore loses the key of the entry's payload.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Withdrawn {
+    pub leaf: Digest,
+    pub submission: SubmissionId,
+}
+
+/// An officer lifted the ban on the file with this fingerprint.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Lifted {
+    pub file: Digest,
+}
+
+/// A change to organizations. `changes` is its JSON in base64, encrypted under the key of the bans and bound to `nonce`.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Organizations {
+    pub nonce: Digest,
+    pub changes: String,
+}
+
+/// A key was suspended or reinstated, or a program's sign-in requirement changed.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Access {
+    pub change: AccessChange,
+}
+
+/// The log refused the entry with this leaf hash, which cancels the earlier records about it.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Refused {
+    pub leaf: Digest,
+}
+
+/// A restore applied all earlier records, and the log continued from this head under this origin.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Restored {
+    pub origin: String,
+    pub size: u64,
+    pub root: Digest,
+}
+
+impl Safeguard {
+    pub(crate) fn append_to(journal: &dyn Journal, records: &[Self]) -> Result<(), JournalError> {
+        if records.is_empty() {
+            return Ok(());
+        }
+        // Serializing fails only for maps with keys that are not strings.
+        let encode = |record: &Self| serde_json::to_vec(record).unwrap_or_default();
+        journal.append_safeguards(&records.iter().map(encode).collect::<Vec<_>>())
+    }
+
+    /// Returns `None` for the marker of a gap.
+    pub(crate) fn parse(bytes: &[u8]) -> Result<Option<Self>, ServiceError> {
+        if bytes == GAP {
+            return Ok(None);
+        }
+        serde_json::from_slice::<Self>(bytes).map(Some).map_err(|error| {
+            malformed(format!("{error}; use the version of Attestry that wrote it"))
+        })
+    }
+}
+
+impl Statement {
+    pub(crate) fn parse_entry(&self) -> Result<SignedStatement, ServiceError> {
+        Ok(SignedStatement::parse_entry(&decode(&self.entry)?)?)
+    }
+}
+
+/// Decodes a field that is stored as base64.
+pub(crate) fn decode(text: &str) -> Result<Vec<u8>, ServiceError> {
+    STANDARD.decode(text).map_err(malformed)
+}
+
+pub(crate) fn malformed(reason: impl ToString) -> ServiceError {
+    ServiceError::Malformed { what: "journal of safeguards", reason: reason.to_string() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// One record of each kind, as released versions store it. `HASH`, `KEY` and `ID` stand for the long values below.
+    const STORED: [&str; 12] = [
+        r#"{"type":"started","first":"HASH","size":7,"root":"HASH"}"#,
+        r#"{"type":"statement","leaf":"HASH","entry":"AQ==","payload":"Ag==","under":null}"#,
+        r#"{"type":"quarantine","leaf":"HASH","issued_at":5,"case":"ID","submissions":["ID"]}"#,
+        r#"{"type":"released","release":"ID","stated":"HASH","payload":"AQ==","members":[["KEY",["ID"]]]}"#,
+        r#"{"type":"banned","case":"ID","submission":"ID","owner":"KEY","claim":null,"files":["HASH"],"texts":[["HASH",[-1,2]]],"copies":["ID"]}"#,
+        r#"{"type":"erasing","order":"HASH","submission":"ID","files":"AQ=="}"#,
+        r#"{"type":"withdrawn","leaf":"HASH","submission":"ID"}"#,
+        r#"{"type":"lifted","file":"HASH"}"#,
+        r#"{"type":"organizations","nonce":"HASH","changes":"AQ=="}"#,
+        r#"{"type":"access","change":{"key-suspended":{"key":"KEY","missing_roles":["legal"]}}}"#,
+        r#"{"type":"refused","leaf":"HASH"}"#,
+        r#"{"type":"restored","origin":"log.example/second","size":7,"root":"HASH"}"#,
+    ];
+
+    #[test]
+    fn each_kind_keeps_its_stored_json() {
+        for stored in STORED {
+            let stored = stored
+                .replace("HASH", &"ab".repeat(32))
+                .replace("KEY", &"A".repeat(43))
+                .replace("ID", "3f2b8c1e-5d4a-4c6b-9e7f-0a1b2c3d4e5f");
+            let record = Safeguard::parse(stored.as_bytes()).unwrap().unwrap();
+            assert_eq!(serde_json::to_string(&record).unwrap(), stored);
+        }
+    }
+
+    #[test]
+    fn a_gap_is_no_record_and_an_unknown_kind_is_refused() {
+        assert!(Safeguard::parse(GAP).unwrap().is_none());
+        assert!(Safeguard::parse(br#"{"type":"newer"}"#).is_err());
+    }
+}
