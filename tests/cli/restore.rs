@@ -2,6 +2,7 @@
 
 use std::{
     fs,
+    os::unix::fs::FileExt as _,
     path::{Path, PathBuf},
     sync::atomic::{AtomicBool, Ordering},
 };
@@ -431,6 +432,17 @@ fn what_a_replacement_key_did_after_the_backup_is_not_forgotten() {
         "{applied}"
     );
     fails(replace(&scene, "carl"), REFUSED, "was revoked before a restore");
+    // A second request does not read the journal's first record again, so it does not notice damage there.
+    let damage_or_repair = || {
+        let path = scene.path("log.guard/safeguards");
+        let file = fs::OpenOptions::new().read(true).write(true).open(path).unwrap();
+        let mut byte = [0_u8];
+        file.read_exact_at(&mut byte, 10).unwrap();
+        file.write_all_at(&[!byte[0]], 10).unwrap();
+    };
+    damage_or_repair();
+    fails(replace(&scene, "carl"), REFUSED, "was revoked before a restore");
+    damage_or_repair();
     let case = scene
         .run("lena", &["case", "show", applied["cases"][0].as_str().unwrap()])
         .json()

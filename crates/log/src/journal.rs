@@ -166,6 +166,18 @@ pub trait Journal: Send + Sync {
     fn safeguards(&self) -> Result<Vec<Vec<u8>>, JournalError> {
         Ok(Vec::new())
     }
+
+    /// The safeguards from `position` on, and the position after them. Pass 0 or a position that this method returned;
+    /// its unit is up to the journal. Markers of gaps may be left out. The default reads the whole journal.
+    ///
+    /// # Errors
+    /// See [`JournalError`].
+    #[doc(hidden)]
+    fn safeguards_from(&self, position: u64) -> Result<(Vec<Vec<u8>>, u64), JournalError> {
+        let records = self.safeguards()?;
+        let next = records.len() as u64;
+        Ok((records.into_iter().skip(position as usize).collect(), next))
+    }
 }
 
 /// A journal in the guard's directory, whose lock its holder has.
@@ -374,6 +386,10 @@ impl Journal for FileJournal {
         let mut records = self.safeguards.read()?;
         records.extend(self.is_truncated().then(|| GAP.to_vec()));
         Ok(records)
+    }
+
+    fn safeguards_from(&self, position: u64) -> Result<(Vec<Vec<u8>>, u64), JournalError> {
+        self.safeguards.read_from(position)
     }
 }
 

@@ -123,7 +123,8 @@ pub struct Service {
     audit: Opaque<Arc<AuditService>>,
     registration: Opaque<Arc<RegistrationService>>,
     portal: Opaque<Arc<PortalService>>,
-    /// Runs the jobs that need no configuration: deleting abandoned drafts, a node's heartbeat, and checking a shared guard.
+    /// Runs the jobs that need no configuration: deleting abandoned drafts, a node's heartbeat, checking a shared guard,
+    /// and indexing the journal.
     sweeper: Runner,
     is_shutting_down: AtomicBool,
     confinement: tokio::sync::OnceCell<installation::Finding>,
@@ -180,6 +181,10 @@ impl Service {
         }
         if kernel.log.has_shared_guard() {
             sweeper.spawn(&kernel, Box::new(jobs::Reconcile));
+        }
+        // Requests consult the journal only about what a restore lost.
+        if !kernel.log.lineage().successions().is_empty() {
+            sweeper.spawn(&kernel, Box::new(jobs::IndexJournal));
         }
         Self {
             kernel: Opaque::new(kernel),

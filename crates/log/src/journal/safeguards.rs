@@ -2,7 +2,7 @@
 
 use std::{
     fs::{self, File, OpenOptions},
-    io::{self, Seek as _, SeekFrom, Write as _},
+    io::{self, Read as _, Seek as _, SeekFrom, Write as _},
     path::{Path, PathBuf},
     sync::{Mutex, PoisonError},
 };
@@ -40,13 +40,38 @@ impl SafeguardFile {
         Ok(records)
     }
 
+    /// The records from this byte offset on, and the offset after them. It ignores bytes that a failed write left.
+    pub(super) fn read_from(&self, offset: u64) -> Result<(Vec<Vec<u8>>, u64), JournalError> {
+        let mut known = self.end.lock().unwrap_or_else(PoisonError::into_inner);
+        let whole = self.find_end(&mut known)?.whole;
+        let mut bytes = vec![0; whole.saturating_sub(offset) as usize];
+        if !bytes.is_empty() {
+            let read = File::open(&self.path).and_then(|mut file| {
+                file.seek(SeekFrom::Start(offset))?;
+                file.read_exact(&mut bytes)
+            });
+            read.map_err(|source| self.io(source))?;
+        }
+        let (records, length) = decode_all(&bytes);
+        if length < bytes.len() {
+            return Err(JournalError::Damaged {
+                path: self.path.clone(),
+                at: offset + length as u64,
+            });
+        }
+        Ok((records, whole))
+    }
+
+    fn find_end(&self, known: &mut Option<End>) -> Result<End, JournalError> {
+        match *known {
+            Some(end) => Ok(end),
+            None => Ok(*known.insert(self.parse()?.1)),
+        }
+    }
+
     pub(super) fn append(&self, records: &[Vec<u8>]) -> Result<(), JournalError> {
         let mut known = self.end.lock().unwrap_or_else(PoisonError::into_inner);
-        let end = match *known {
-            Some(end) => end,
-            None => self.parse()?.1,
-        };
-        *known = Some(end);
+        let end = self.find_end(&mut known)?;
         let gap = end.is_truncated.then_some(GAP);
         let records = gap.into_iter().chain(records.iter().map(Vec::as_slice));
         let bytes: Vec<u8> = records.flat_map(encode).collect();
@@ -78,11 +103,7 @@ impl SafeguardFile {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
             read => read.map_err(|source| self.io(source))?,
         };
-        let (mut records, mut at) = (Vec::new(), 0);
-        while let Some(record) = decode(&bytes[at..]) {
-            records.push(record.to_vec());
-            at += LENGTH_BYTES + record.len() + HASH_BYTES;
-        }
+        let (records, at) = decode_all(&bytes);
         match (at..bytes.len()).any(|later| decode(&bytes[later..]).is_some()) {
             true => Err(JournalError::Damaged { path: self.path.clone(), at: at as u64 }),
             false => Ok((
@@ -103,6 +124,16 @@ fn encode(record: &[u8]) -> Vec<u8> {
     [length.as_slice(), record, checksum.as_bytes()].concat()
 }
 
+/// The whole records at the start of `bytes`, and how many bytes they take.
+fn decode_all(bytes: &[u8]) -> (Vec<Vec<u8>>, usize) {
+    let (mut records, mut at) = (Vec::new(), 0);
+    while let Some(record) = decode(&bytes[at..]) {
+        records.push(record.to_vec());
+        at += LENGTH_BYTES + record.len() + HASH_BYTES;
+    }
+    (records, at)
+}
+
 fn decode(bytes: &[u8]) -> Option<&[u8]> {
     let (length, rest) = bytes.split_first_chunk::<LENGTH_BYTES>()?;
     let (record, rest) = rest.split_at_checked(u32::from_be_bytes(*length) as usize)?;
@@ -113,6 +144,27 @@ fn decode(bytes: &[u8]) -> Option<&[u8]> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn reading_from_an_offset_reads_no_earlier_byte() {
+        let directory = tempfile::tempdir().unwrap();
+        let file = SafeguardFile::new(directory.path());
+        assert_eq!(file.read_from(0).unwrap(), (Vec::new(), 0));
+        file.append(&[b"first".to_vec()]).unwrap();
+        let (records, offset) = file.read_from(0).unwrap();
+        assert_eq!(records, [b"first"]);
+        file.append(&[b"second".to_vec()]).unwrap();
+
+        let mut bytes = fs::read(&file.path).unwrap();
+        let end = bytes.len() as u64;
+        bytes[..offset as usize].fill(0);
+        // As if an append had failed after writing this.
+        bytes.extend(encode(b"unacknowledged"));
+        fs::write(&file.path, bytes).unwrap();
+        assert_eq!(file.read_from(offset).unwrap(), (vec![b"second".to_vec()], end));
+        assert_eq!(file.read_from(end).unwrap(), (Vec::new(), end));
+        assert!(matches!(file.read_from(0), Err(JournalError::Damaged { at: 0, .. })));
+    }
 
     #[test]
     fn an_older_copy_has_a_gap_that_later_records_do_not_hide() {

@@ -60,9 +60,9 @@ impl BucketJournal {
         })
     }
 
-    fn read(&self, series: &Arc<Series>) -> Result<Vec<Bytes>, JournalError> {
+    fn read(&self, series: &Arc<Series>, first: u64) -> Result<(Vec<Bytes>, u64), JournalError> {
         let series = Arc::clone(series);
-        self.wait(async move { series.read().await })
+        self.wait(async move { series.read_from(first).await })
     }
 
     fn write(&self, series: &Arc<Series>, records: Vec<Bytes>) -> Result<(), JournalError> {
@@ -85,7 +85,8 @@ impl BucketJournal {
 impl Journal for BucketJournal {
     fn records(&self) -> Result<Vec<JournalRecord>, JournalError> {
         let damaged = || JournalError::Damaged { path: self.url.clone(), at: 0 };
-        self.read(&self.erasures)?.iter().map(|record| decode(record).ok_or_else(damaged)).collect()
+        let (records, _) = self.read(&self.erasures, 0)?;
+        records.iter().map(|record| decode(record).ok_or_else(damaged)).collect()
     }
 
     fn append(&self, records: &[JournalRecord]) -> Result<(), JournalError> {
@@ -93,7 +94,12 @@ impl Journal for BucketJournal {
     }
 
     fn safeguards(&self) -> Result<Vec<Vec<u8>>, JournalError> {
-        Ok(self.read(&self.safeguards)?.iter().map(|record| record.to_vec()).collect())
+        Ok(self.safeguards_from(0)?.0)
+    }
+
+    fn safeguards_from(&self, position: u64) -> Result<(Vec<Vec<u8>>, u64), JournalError> {
+        let (records, next) = self.read(&self.safeguards, position)?;
+        Ok((records.iter().map(|record| record.to_vec()).collect(), next))
     }
 
     fn append_safeguards(&self, records: &[Vec<u8>]) -> Result<(), JournalError> {

@@ -29,8 +29,8 @@ impl Series {
         Self { place, folder, next: Mutex::new(None), read: Mutex::default() }
     }
 
-    /// Every record, oldest first.
-    pub async fn read(&self) -> Result<Vec<Bytes>, Fault> {
+    /// The records from the object with this number on, oldest first, and the number of the next object.
+    pub async fn read_from(&self, first: u64) -> Result<(Vec<Bytes>, u64), Fault> {
         let mut read = self.read.lock().await;
         if read.is_empty() {
             let listed = stream::iter(0..self.count().await?).map(|number| self.required(number));
@@ -39,7 +39,7 @@ impl Series {
         while let Some(records) = self.records(read.len() as u64).await? {
             read.push(records);
         }
-        Ok(read.concat())
+        Ok((read.get(first as usize..).unwrap_or_default().concat(), read.len() as u64))
     }
 
     /// After an error the records may be stored nevertheless.

@@ -106,7 +106,9 @@ async fn journals_are_shared_and_read_incrementally() {
 
     let safeguards = [b"hold".to_vec(), Vec::new()];
     one.append_safeguards(&safeguards).unwrap();
+    let (_, position) = one.safeguards_from(0).unwrap();
     other.append_safeguards(&safeguards).unwrap();
+    assert_eq!(one.safeguards_from(position).unwrap(), (safeguards.to_vec(), 2));
     assert_eq!(one.safeguards().unwrap(), [safeguards.clone(), safeguards].concat());
     for is_replaying in [true, false] {
         one.note_replaying(is_replaying).unwrap();

@@ -28,7 +28,6 @@ use crate::{
         genesis::timestamp,
         sealing::sealed_under,
     },
-    recovery::Safeguards,
 };
 
 /// How long a request waits for approval.
@@ -161,7 +160,7 @@ impl IdentityService {
         }
         if self.kernel.ledger.key(to).await?.is_none() {
             self.require_latest(lost).await?;
-            self.require_never_revoked(to)?;
+            self.require_never_revoked(to).await?;
         }
         let now = self.kernel.clock.now();
         let body = KeyEnrolled {
@@ -211,10 +210,9 @@ impl IdentityService {
     }
 
     /// After a restore, only the journal knows that the key of an undone replacement was revoked.
-    fn require_never_revoked(&self, key: Thumbprint) -> Result<(), ServiceError> {
-        let log = &self.kernel.log;
-        if log.lineage().successions().is_empty()
-            || !Safeguards::read(log.journal())?.has_revoked(key)?
+    async fn require_never_revoked(&self, key: Thumbprint) -> Result<(), ServiceError> {
+        if self.kernel.log.lineage().successions().is_empty()
+            || !self.kernel.journal_facts().await?.is_revoked(key)
         {
             return Ok(());
         }

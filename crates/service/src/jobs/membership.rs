@@ -12,6 +12,7 @@ const HEARTBEAT: Next = Next::After(Duration::from_secs(1));
 /// How long erasures wait for a node whose purge fails: as long as for a silent one.
 const FAILING_MAX: Duration = Duration::from_secs(10);
 const GUARD_CHECK: Next = Next::After(Duration::from_secs(3));
+const JOURNAL_CHECK: Next = Next::After(Duration::from_secs(60));
 /// Each erasure waits for this.
 const PURGE_CHECK: Next = Next::After(Duration::from_millis(250));
 
@@ -70,6 +71,27 @@ impl Task<Kernel> for Reconcile {
             kernel.log.reconcile().await?;
             Ok(GUARD_CHECK)
         })
+    }
+}
+
+/// Keeps the journal's index current, so that a request has few records left to read.
+pub(crate) struct IndexJournal;
+
+impl Task<Kernel> for IndexJournal {
+    fn name(&self) -> &'static str {
+        "journal"
+    }
+
+    fn start(&mut self, _: &Kernel) -> Next {
+        Next::After(Duration::ZERO)
+    }
+
+    fn retry(&self) -> Next {
+        JOURNAL_CHECK
+    }
+
+    fn run<'a>(&'a mut self, kernel: &'a Kernel) -> BoxFuture<'a, Result<Next, ServiceError>> {
+        Box::pin(async { kernel.journal_facts().await.map(|_| JOURNAL_CHECK) })
     }
 }
 

@@ -16,7 +16,7 @@ use attestry_connectors::{mail::Courier, timestamp::Authority, webhook::Caller, 
 
 use self::runner::Task;
 pub(crate) use self::{
-    membership::{Heartbeat, Reconcile},
+    membership::{Heartbeat, IndexJournal, Reconcile},
     tasks::Sweep,
 };
 pub use self::{runner::Runner, tick::Tick};

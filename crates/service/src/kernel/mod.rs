@@ -78,6 +78,7 @@ pub(crate) struct Kernel {
     cluster: cluster::Cluster,
     events: events::Events,
     format: format::State,
+    journal_index: Opaque<safeguards::index::JournalIndex>,
     pub(crate) restrictions: Opaque<restrictions::Restrictions>,
     pub(crate) meters: quotas::Meters,
     /// The name of the organization that runs the service.
@@ -113,6 +114,7 @@ impl Kernel {
             cluster: cluster::Cluster::new(),
             events: events::Events::default(),
             format: format::State::new(),
+            journal_index: Opaque::new(safeguards::index::JournalIndex::default()),
             restrictions: Opaque::new(restrictions::Restrictions::new()),
             meters: quotas::Meters::new(),
             operator: Mutex::new(None),

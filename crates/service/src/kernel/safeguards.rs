@@ -4,6 +4,7 @@
 //! A record is durable before its entry is committed, because from then on any node may acknowledge the entry. If the
 //! entry is refused, a second record says so. Payloads are encrypted as in the ledger, under keys that backups have.
 
+pub(super) mod index;
 pub(crate) mod record;
 
 use attestry_log::{LogError, Logged};
@@ -15,8 +16,10 @@ use attestry_proof::{
 use attestry_store::ledger::{Candidate, Effect, StoredPayload};
 use attestry_vault::open_payload;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
+use tokio::sync::MutexGuard;
 use uuid::Uuid;
 
+use self::index::JournalFacts;
 pub(crate) use self::record::Safeguard;
 use super::{Kernel, own_ids::REFUSED_FILES};
 use crate::ServiceError;
@@ -65,6 +68,11 @@ const fn is_restated(effect: &Effect) -> bool {
 }
 
 impl Kernel {
+    /// The facts that requests need from the journal. Drop them before the next `await`: they are locked.
+    pub(crate) async fn journal_facts(&self) -> Result<MutexGuard<'_, JournalFacts>, ServiceError> {
+        self.journal_index.current(self.log.journal()).await
+    }
+
     /// The record of the downloaded files that an order erases. If a restore loses the version that had them, nothing else tells.
     pub(crate) async fn erasing_record(
         &self,

@@ -147,9 +147,8 @@ impl LegalService {
         interested.extend(self.concerned_by(record).await?.iter().map(|it| it.submission));
         let mut is_own = self.owns_any(caller, &interested).await?;
         if case != ban.case {
-            for owner in crate::recovery::Safeguards::read(self.kernel.log.journal())?
-                .owners_of_banned(ban.fingerprint)
-            {
+            let owners = self.kernel.journal_facts().await?.owners_of_banned(ban.fingerprint);
+            for owner in owners {
                 if let Some(owner) = self.kernel.ledger.key(owner).await? {
                     is_own |= self.kernel.is_same_person(caller, &owner).await?;
                 }

@@ -1,0 +1,210 @@
+//! What requests need to know from the safeguards journal, because a restore lost it from the ledger.
+//!
+//! Each lookup first reads the records that any node has appended since the last one. So the index is never stale, and a
+//! process parses each record only once.
+
+use std::collections::{BTreeSet, HashMap};
+
+use attestry_log::journal::Journal;
+use attestry_proof::{
+    cose::{ContentType, Subject},
+    hash::Hash,
+    key::Thumbprint,
+};
+use tokio::sync::{Mutex, MutexGuard};
+
+use super::record::{Banned, Safeguard};
+use crate::ServiceError;
+
+#[derive(Default)]
+pub(crate) struct JournalIndex(Mutex<JournalFacts>);
+
+#[derive(Default)]
+pub(crate) struct JournalFacts {
+    /// Where the next read of the journal starts.
+    position: u64,
+    /// The leaf hashes of each key's revocations, except those that the log refused.
+    revocations: HashMap<Thumbprint, BTreeSet<Hash>>,
+    /// The keys that submitted each banned file, by the file's fingerprint.
+    banned_owners: HashMap<Hash, BTreeSet<Thumbprint>>,
+}
+
+impl JournalIndex {
+    /// Adds the journal's new records. After an error, the next call adds the same records again, which is harmless.
+    pub(crate) async fn current(
+        &self,
+        journal: &dyn Journal,
+    ) -> Result<MutexGuard<'_, JournalFacts>, ServiceError> {
+        let mut facts = self.0.lock().await;
+        let (records, next) = journal.safeguards_from(facts.position)?;
+        for bytes in records {
+            facts.add(&bytes)?;
+        }
+        facts.position = next;
+        Ok(facts)
+    }
+}
+
+impl JournalFacts {
+    fn add(&mut self, bytes: &[u8]) -> Result<(), ServiceError> {
+        match Safeguard::parse(bytes)? {
+            Some(Safeguard::Statement(record)) => {
+                let statement = record.parse_entry()?;
+                let header = statement.header();
+                if header.content_type == ContentType::KeyRevoked
+                    && let Subject::Key(key) = header.subject
+                {
+                    self.revocations.entry(key).or_default().insert(record.leaf.0);
+                }
+            }
+            Some(Safeguard::Refused(refused)) => {
+                for leaves in self.revocations.values_mut() {
+                    leaves.remove(&refused.leaf.0);
+                }
+            }
+            Some(Safeguard::Banned(Banned { owner: Some(owner), files, .. })) => {
+                for file in files {
+                    self.banned_owners.entry(file.0).or_default().insert(owner.0);
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Whether the journal has a revocation of this key, which a restore may have been unable to log again.
+    pub(crate) fn is_revoked(&self, key: Thumbprint) -> bool {
+        self.revocations.get(&key).is_some_and(|leaves| !leaves.is_empty())
+    }
+
+    /// The keys that submitted a banned file.
+    pub(crate) fn owners_of_banned(&self, fingerprint: Hash) -> BTreeSet<Thumbprint> {
+        self.banned_owners.get(&fingerprint).cloned().unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{
+        path::Path,
+        sync::atomic::{AtomicUsize, Ordering},
+    };
+
+    use attestry_log::journal::{GAP, JournalError, JournalRecord};
+    use attestry_proof::{
+        cose::{Header, UnsignedStatement},
+        key::{Algorithm, SIGNATURE_BYTES},
+        payload::fields::{Digest, KeyId, SubmissionId},
+    };
+    use base64::{Engine as _, engine::general_purpose::STANDARD};
+
+    use super::{
+        super::record::{Refused, Statement},
+        *,
+    };
+
+    const FILE: Hash = Hash([9; 32]);
+
+    /// A journal in memory that counts the records that it hands out.
+    #[derive(Default)]
+    struct Counting {
+        stored: std::sync::Mutex<Vec<Vec<u8>>>,
+        records_read: AtomicUsize,
+    }
+
+    impl Journal for Counting {
+        fn records(&self) -> Result<Vec<JournalRecord>, JournalError> {
+            Ok(Vec::new())
+        }
+
+        fn append(&self, _: &[JournalRecord]) -> Result<(), JournalError> {
+            Ok(())
+        }
+
+        fn is_replaying(&self) -> bool {
+            false
+        }
+
+        fn note_replaying(&self, _: bool) -> Result<(), JournalError> {
+            Ok(())
+        }
+
+        fn path(&self) -> &Path {
+            Path::new("memory")
+        }
+
+        fn append_safeguards(&self, records: &[Vec<u8>]) -> Result<(), JournalError> {
+            self.stored.lock().unwrap().extend_from_slice(records);
+            Ok(())
+        }
+
+        fn safeguards_from(&self, position: u64) -> Result<(Vec<Vec<u8>>, u64), JournalError> {
+            let stored = self.stored.lock().unwrap();
+            let new = stored[position as usize..].to_vec();
+            self.records_read.fetch_add(new.len(), Ordering::SeqCst);
+            Ok((new, stored.len() as u64))
+        }
+    }
+
+    fn key(byte: u8) -> Thumbprint {
+        Thumbprint(Hash([byte; 32]))
+    }
+
+    fn ban(owner: Thumbprint) -> Safeguard {
+        let id = SubmissionId(uuid::Uuid::nil());
+        Safeguard::Banned(Banned {
+            case: id,
+            submission: id,
+            owner: Some(KeyId(owner)),
+            claim: None,
+            files: vec![Digest(FILE)],
+            texts: Vec::new(),
+            copies: Vec::new(),
+        })
+    }
+
+    /// The record of a statement about a key, with `leaf` as each byte of its leaf hash.
+    fn statement(content_type: ContentType, about: Thumbprint, leaf: u8) -> Safeguard {
+        let header = Header {
+            algorithm: Algorithm::EdDsa,
+            issuer: key(0),
+            subject: Subject::Key(about),
+            audience: "log.example/first".to_owned(),
+            issued_at: 1_700_000_000,
+            content_type,
+        };
+        let signed = UnsignedStatement::new(header, FILE).unwrap().attach([1; SIGNATURE_BYTES]);
+        Safeguard::Statement(Statement {
+            leaf: Digest(Hash([leaf; 32])),
+            entry: STANDARD.encode(signed.entry_bytes()),
+            payload: String::new(),
+            under: None,
+        })
+    }
+
+    #[tokio::test]
+    async fn repeated_lookups_read_each_record_once() {
+        let journal = Counting::default();
+        let index = JournalIndex::default();
+        let append = |record: Safeguard| Safeguard::append_to(&journal, &[record]).unwrap();
+        append(ban(key(1)));
+        journal.append_safeguards(&[GAP.to_vec()]).unwrap();
+        append(statement(ContentType::KeyRevoked, key(1), 1));
+        append(statement(ContentType::KeyEnrolled, key(2), 2));
+        for _ in 0..10 {
+            let facts = index.current(&journal).await.unwrap();
+            assert!(facts.is_revoked(key(1)) && !facts.is_revoked(key(2)));
+            assert_eq!(facts.owners_of_banned(FILE), BTreeSet::from([key(1)]));
+            assert!(facts.owners_of_banned(Hash([8; 32])).is_empty());
+        }
+        assert_eq!(journal.records_read.load(Ordering::SeqCst), 4);
+
+        // The index learns of these only from the journal, as it does of another node's records.
+        append(ban(key(2)));
+        append(Safeguard::Refused(Refused { leaf: Digest(Hash([1; 32])) }));
+        let facts = index.current(&journal).await.unwrap();
+        assert!(!facts.is_revoked(key(1)));
+        assert_eq!(facts.owners_of_banned(FILE), BTreeSet::from([key(1), key(2)]));
+        assert_eq!(journal.records_read.load(Ordering::SeqCst), 6);
+    }
+}
