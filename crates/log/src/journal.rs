@@ -151,7 +151,8 @@ pub trait Journal: Send + Sync {
     fn path(&self) -> &Path;
 
     /// Returns once these records of withdrawals, holds and key changes are on stable storage. They are opaque here.
-    /// A journal that does not keep them leaves a restore to suspend all work.
+    ///
+    /// The default discards them. The service then warns when it starts, and a restore that loses entries suspends all work.
     ///
     /// # Errors
     /// See [`JournalError`]; what the records are about must not be logged after one.
@@ -165,6 +166,15 @@ pub trait Journal: Send + Sync {
     /// See [`JournalError`].
     fn safeguards(&self) -> Result<Vec<Vec<u8>>, JournalError> {
         Ok(Vec::new())
+    }
+
+    /// Whether it keeps safeguards. Ask only after appending one: the default checks whether any can be read back.
+    ///
+    /// # Errors
+    /// See [`JournalError`].
+    #[doc(hidden)]
+    fn keeps_safeguards(&self) -> Result<bool, JournalError> {
+        Ok(!self.safeguards()?.is_empty())
     }
 
     /// The safeguards from `position` on, and the position after them. Pass 0 or a position that this method returned;
@@ -391,6 +401,10 @@ impl Journal for FileJournal {
     fn safeguards_from(&self, position: u64) -> Result<(Vec<Vec<u8>>, u64), JournalError> {
         self.safeguards.read_from(position)
     }
+
+    fn keeps_safeguards(&self) -> Result<bool, JournalError> {
+        Ok(true)
+    }
 }
 
 /// Whether nothing but zeros follows, from the record that begins `at` or from a sector inside it on.
@@ -465,6 +479,41 @@ fn decode(bytes: &[u8]) -> Decoded {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// A library user's journal that has only the required methods.
+    struct Minimal;
+
+    impl Journal for Minimal {
+        fn records(&self) -> Result<Vec<JournalRecord>, JournalError> {
+            Ok(Vec::new())
+        }
+
+        fn append(&self, _: &[JournalRecord]) -> Result<(), JournalError> {
+            Ok(())
+        }
+
+        fn is_replaying(&self) -> bool {
+            false
+        }
+
+        fn note_replaying(&self, _: bool) -> Result<(), JournalError> {
+            Ok(())
+        }
+
+        fn path(&self) -> &Path {
+            Path::new("minimal")
+        }
+    }
+
+    #[test]
+    fn a_journal_with_the_default_methods_says_that_it_keeps_no_safeguards() {
+        Minimal.append_safeguards(&[b"hold".to_vec()]).unwrap();
+        assert!(!Minimal.keeps_safeguards().unwrap());
+        assert_eq!(Minimal.safeguards_from(0).unwrap(), (Vec::new(), 0));
+
+        let directory = tempfile::tempdir().unwrap();
+        assert!(open(directory.path()).unwrap().keeps_safeguards().unwrap());
+    }
 
     fn record(number: u8, files: Option<u8>) -> JournalRecord {
         JournalRecord {

@@ -106,6 +106,10 @@ impl Journal for BucketJournal {
         self.write(&self.safeguards, records.iter().cloned().map(Bytes::from).collect())
     }
 
+    fn keeps_safeguards(&self) -> Result<bool, JournalError> {
+        Ok(true)
+    }
+
     fn is_replaying(&self) -> bool {
         self.read_mark().unwrap_or_else(|_| self.was_replaying.load(Ordering::SeqCst))
     }

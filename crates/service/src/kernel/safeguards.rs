@@ -288,7 +288,14 @@ impl Kernel {
                 size: head.size.0,
                 root: Digest(head.root),
             });
-            Ok::<(), ServiceError>(Safeguard::append_to(self.log.journal(), &[mark])?)
+            Safeguard::append_to(self.log.journal(), &[mark])?;
+            if !self.log.journal().keeps_safeguards()? {
+                tracing::warn!(
+                    "this journal keeps no withdrawals, holds or revocations, so a restore that loses entries will suspend \
+                     all work; implement `Journal::append_safeguards` and `Journal::safeguards`"
+                );
+            }
+            Ok::<(), ServiceError>(())
         };
         if let Err(error) = marked.await {
             tracing::error!(%error, "the journal of withdrawals, holds and revocations cannot be written");
