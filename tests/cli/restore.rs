@@ -440,8 +440,10 @@ fn what_a_replacement_key_did_after_the_backup_is_not_forgotten() {
         file.read_exact_at(&mut byte, 10).unwrap();
         file.write_all_at(&[!byte[0]], 10).unwrap();
     };
+    let (lost, url, key) = (scene.thumbprint("carl"), scene.url(), scene.key("carl-new"));
+    let again = ["--json", "key", "replace", &lost, "--server", &url, "--key", &key];
     damage_or_repair();
-    fails(replace(&scene, "carl"), REFUSED, "was revoked before a restore");
+    fails(attestry(&again), REFUSED, "was revoked before a restore");
     damage_or_repair();
     let case = scene
         .run("lena", &["case", "show", applied["cases"][0].as_str().unwrap()])

@@ -92,16 +92,14 @@ mod tests {
 
     use attestry_log::journal::{GAP, JournalError, JournalRecord};
     use attestry_proof::{
-        cose::{Header, UnsignedStatement},
-        key::{Algorithm, SIGNATURE_BYTES},
+        cose::{Header, UnsignedStatement, statement::Algorithm},
+        key::SIGNATURE_BYTES,
         payload::fields::{Digest, KeyId, SubmissionId},
     };
     use base64::{Engine as _, engine::general_purpose::STANDARD};
 
-    use super::{
-        super::record::{Refused, Statement},
-        *,
-    };
+    use super::*;
+    use crate::kernel::safeguards::record::{Refused, Statement};
 
     const FILE: Hash = Hash([9; 32]);
 
