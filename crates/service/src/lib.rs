@@ -134,7 +134,8 @@ pub struct Service {
     pub registration: Opaque<Arc<RegistrationService>>,
     #[doc(hidden)]
     pub portal: Opaque<Arc<PortalService>>,
-    /// Runs the jobs that need no configuration: deleting abandoned drafts, a node's heartbeat, and checking a shared guard.
+    /// Runs the jobs that need no configuration: deleting abandoned drafts, a node's heartbeat, checking a shared guard,
+    /// and indexing the journal.
     sweeper: Runner,
     is_shutting_down: AtomicBool,
     confinement: tokio::sync::OnceCell<installation::Finding>,
@@ -192,6 +193,10 @@ impl Service {
         }
         if kernel.log.has_shared_guard() {
             sweeper.spawn(&kernel, Box::new(jobs::Reconcile));
+        }
+        // Requests consult the journal only about what a restore lost.
+        if !kernel.log.lineage().successions().is_empty() {
+            sweeper.spawn(&kernel, Box::new(jobs::IndexJournal));
         }
         Self {
             kernel: Opaque::new(kernel),
