@@ -64,7 +64,7 @@ async fn stored(server: &Server, member: &Member) -> usize {
 pub async fn mail(server: &Server) -> MailServer {
     let post = MailServer::start().await;
     tokio::spawn(keep_sending(Arc::downgrade(&server.service), Some(courier(post.port))));
-    while !server.service.can_send_mail() {
+    while !server.service.notifications.can_send() {
         tokio::task::yield_now().await;
     }
     post

@@ -162,13 +162,13 @@ impl Service {
             (BROWSER_MODULE, browser_module(self.browser_module().as_deref())),
             (NAME_MODEL, name_model(self.has_name_model().then(|| Ok(String::new())))),
             (TESSERACT, tesseract(self.has_picture_reader().then(String::new))),
-            (MAIL, mail(self.can_send_mail().then_some(mail_server))),
+            (MAIL, mail(self.notifications.can_send().then_some(mail_server))),
         ];
         findings.into_iter().filter(|(_, finding)| !finding.is_ok()).map(|(name, _)| name).collect()
     }
 
     /// How this service's workers are confined. It is checked once.
     pub async fn worker_confinement(&self) -> &Finding {
-        self.confinement.get_or_init(|| confinement(self.workers())).await
+        self.confinement.get_or_init(|| confinement(self.intake.workers())).await
     }
 }

@@ -134,7 +134,7 @@ impl Service {
     fn check_setup(&self, setup: &Setup) -> Result<(), ServiceError> {
         let reason = if !is_title(&setup.organization) || !is_title(&setup.title) {
             "the organization and the program each need a name of one line and at most 200 characters"
-        } else if setup.dual_control && !self.can_send_mail() {
+        } else if setup.dual_control && !self.notifications.can_send() {
             "dual control needs a mail server; start the service with --mail, or leave it off"
         } else {
             return Ok(());

@@ -19,7 +19,7 @@ async fn with_mail(server: &Server) -> MailServer {
     let post = MailServer::start().await;
     let (service, courier) = (Arc::downgrade(&server.service), Some(courier(post.port)));
     tokio::spawn(attestry_service::jobs::keep_sending(service, courier));
-    while !server.service.can_send_mail() {
+    while !server.service.notifications.can_send() {
         tokio::task::yield_now().await;
     }
     post

@@ -132,7 +132,7 @@ impl AuditService {
             return Ok(Vec::new());
         }
         let reader = self.reader_of_submission(caller, submission, stated).await?;
-        let end_clients = Box::pin(self.intake.end_clients_for(caller, submission)).await?;
+        let end_clients = self.intake.end_clients_for(caller, submission).await?;
         records.retain(|it| {
             let kind = it.record.statement().map(|payload| payload.kind());
             match it.record.second_reading() {

@@ -80,15 +80,6 @@ impl Service {
         self.audit.exports.get(officer.key.thumbprint(), ticket)
     }
 
-    /// The person with this e-mail address in a legal officer's program, this key or this ID.
-    ///
-    /// # Errors
-    /// [`ServiceError::Forbidden`] or [`ServiceError::NotFound`].
-    #[doc(hidden)]
-    pub async fn person_named(&self, caller: &KeyRecord, text: &str) -> Result<Uuid, ServiceError> {
-        self.audit.identity.person_named(caller, text).await
-    }
-
     /// The ID of a release of a legal officer's program.
     ///
     /// # Errors

@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 use super::{IdentityService, programs::ProgramProfile};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,
@@ -22,7 +22,8 @@ impl IdentityService {
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], or [`ServiceError::NotFound`], also for a person of another program.
-    pub(crate) async fn person_named(
+    #[boxed]
+    pub async fn person_named(
         &self,
         officer: &KeyRecord,
         text: &str,

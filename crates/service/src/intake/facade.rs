@@ -88,11 +88,6 @@ impl Service {
         self
     }
 
-    #[must_use]
-    pub fn workers(&self) -> &attestry_worker::Workers {
-        self.intake.workers()
-    }
-
     /// Reads an uploaded list of people, as [`roster::read_with_roles`] does.
     pub async fn read_roster(
         &self,

@@ -146,7 +146,7 @@ pub(crate) fn required<T>(result: Result<T, Error>) -> Result<T, ServiceError> {
 }
 
 impl IntakeService {
-    pub(crate) fn workers(&self) -> &Workers {
+    pub fn workers(&self) -> &Workers {
         self.workers.get_or_init(|| Workers::new(attestry_worker::Settings::default()))
     }
 

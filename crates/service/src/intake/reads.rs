@@ -137,7 +137,7 @@ impl IntakeService {
 
     /// Reads every file that is due, however long it takes.
     pub(crate) async fn read_all_texts(&self) -> Result<(), ServiceError> {
-        while Box::pin(self.read_texts()).await? {}
+        while self.read_texts().await? {}
         Ok(())
     }
 
@@ -145,7 +145,7 @@ impl IntakeService {
     pub(crate) async fn read_newest_texts(&self) -> Result<u64, ServiceError> {
         let started = Instant::now();
         let read = async {
-            while started.elapsed() < ROUND && Box::pin(self.read_texts()).await? {}
+            while started.elapsed() < ROUND && self.read_texts().await? {}
             Ok::<_, ServiceError>(())
         };
         if let Ok(Err(error)) = tokio::time::timeout(SEARCH_WAITS, read).await {

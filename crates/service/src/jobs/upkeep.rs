@@ -24,22 +24,7 @@ struct Periodic {
 
 #[doc(hidden)]
 impl Job {
-    /// Runs `work` on every node, at the first tick and then at this interval. It reports its own failures.
-    #[must_use]
-    pub fn upkeep(
-        every: Duration,
-        work: impl Fn(Vault) -> BoxFuture<'static, ()> + Send + 'static,
-    ) -> Self {
-        Self::fallible_upkeep(every, move |vault| {
-            let work = work(vault);
-            Box::pin(async {
-                work.await;
-                Ok(())
-            })
-        })
-    }
-
-    /// As [`Job::upkeep`], for work whose failure fails the run.
+    /// Runs `work` on every node, at the first tick and then at this interval.
     #[must_use]
     pub fn fallible_upkeep(every: Duration, work: impl Fn(Vault) -> Work + Send + 'static) -> Self {
         let (name, scope, first) = ("upkeep", Scope::EveryNode, Next::Tick);

@@ -94,15 +94,6 @@ delegate! {
 }
 
 impl Service {
-    #[doc(hidden)]
-    pub async fn status_record(
-        &self,
-        index: LeafIndex,
-        header: &attestry_proof::cose::Header,
-    ) -> Result<Option<Vec<u8>>, ServiceError> {
-        Box::pin(self.kernel.status_record(index, header)).await
-    }
-
     pub fn authorize(
         &self,
         caller: Option<&KeyRecord>,

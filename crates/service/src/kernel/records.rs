@@ -22,7 +22,7 @@ use super::{
     sealing::record_id,
     state::Changes,
 };
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// The subject of the records about a submission, or about the log itself.
 pub(crate) fn subject_of(submission: Option<Uuid>) -> Uuid {
@@ -93,7 +93,8 @@ impl Kernel {
     }
 
     /// The payload of an entry, if that is a record of an exact status.
-    pub(crate) async fn status_record(
+    #[boxed]
+    pub async fn status_record(
         &self,
         index: LeafIndex,
         header: &Header,
@@ -168,7 +169,7 @@ impl Kernel {
         let Some(id) = subject.filter(|id| is_own_id(*id) && self.may_be_record(entry)) else {
             return Ok(None);
         };
-        let Some((bytes, _)) = Box::pin(self.payload_of(id, entry.index)).await? else {
+        let Some((bytes, _)) = self.payload_of(id, entry.index).await? else {
             return Ok(None);
         };
         Ok(TypedRecord::read(&bytes, SignedStatement::parse_entry(&entry.entry)?.header()))

@@ -34,7 +34,7 @@ use attestry_store::ledger::{PurposeSet, SubmissionRecord};
 use uuid::Uuid;
 
 use super::Kernel;
-use crate::ServiceError;
+use crate::{ServiceError, boxed};
 
 /// Every statement about a submission whose payload is still there.
 pub(crate) struct StatementsAbout {
@@ -302,7 +302,8 @@ impl StatementsAbout {
 
 impl Kernel {
     /// The only source of the facts that a status is decided from.
-    pub(crate) async fn facts_of(&self, record: &SubmissionRecord) -> Result<Facts, ServiceError> {
+    #[boxed]
+    pub async fn facts_of(&self, record: &SubmissionRecord) -> Result<Facts, ServiceError> {
         let lifecycle = record.lifecycle();
         // A withdrawal is later than the attestations.
         let may_have_none =

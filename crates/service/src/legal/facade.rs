@@ -267,13 +267,6 @@ impl Service {
         self.legal.counter_arrival(&case.history, day).map(drop)
     }
 
-    /// Whether an entry that a restore lost may have superseded this one.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn precedes_loss(&self, entry: LeafIndex) -> bool {
-        self.legal.precedes_loss(entry)
-    }
-
     /// When the waiting period ends that a step to this state would start now, or on the day on which a counter-notice arrived.
     #[doc(hidden)]
     #[must_use]
@@ -315,45 +308,4 @@ impl Service {
     pub fn ground_titles(&self) -> Result<Vec<(String, String)>, ServiceError> {
         self.legal.ground_titles()
     }
-}
-
-/// The certificates without what the service found when it checked them.
-#[doc(hidden)]
-impl Service {
-    pub fn certificate_by_link<'a>(
-        &'a self,
-        secret: &'a str,
-    ) -> BoxFuture<'a, Result<Certificate, ServiceError>> {
-        Box::pin(async move { of_erasure(self.checked_certificate_by_link(secret).await?.0) })
-    }
-
-    pub fn certificate_of_case<'a>(
-        &'a self,
-        caller: &'a KeyRecord,
-        case: Uuid,
-    ) -> BoxFuture<'a, Result<Certificate, ServiceError>> {
-        Box::pin(async move { of_erasure(self.checked_certificate_of_case(caller, case).await?.0) })
-    }
-
-    pub fn certificate_of_submission<'a>(
-        &'a self,
-        caller: &'a KeyRecord,
-        submission: Uuid,
-        case: Uuid,
-    ) -> BoxFuture<'a, Result<Certificate, ServiceError>> {
-        Box::pin(async move {
-            of_erasure(self.checked_certificate_of_submission(caller, submission, case).await?.0)
-        })
-    }
-}
-
-/// A certificate of quarantine says nothing without its findings.
-fn of_erasure(certificate: Certificate) -> Result<Certificate, ServiceError> {
-    if certificate.erasures.is_empty() {
-        return Err(ServiceError::NotFound {
-            what: "erasure",
-            id: format!("in case {}", certificate.case),
-        });
-    }
-    Ok(certificate)
 }

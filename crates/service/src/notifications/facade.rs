@@ -38,11 +38,4 @@ impl Service {
     pub fn set_public_url(&self, url: &str) {
         self.notifications.public_url.set(Some(url.to_owned()));
     }
-
-    /// Whether a mail server is configured.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn can_send_mail(&self) -> bool {
-        self.notifications.can_send()
-    }
 }

@@ -28,7 +28,7 @@ pub(crate) fn link_in(program: &str, path: &str) -> String {
 
 impl NotificationsService {
     /// Whether a mail server is configured.
-    pub(crate) fn can_send(&self) -> bool {
+    pub fn can_send(&self) -> bool {
         self.has_mail_server.load(Ordering::Relaxed)
     }
 

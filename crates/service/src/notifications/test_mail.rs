@@ -28,7 +28,7 @@ impl Service {
     /// Whether a mail server is configured, and this process has not failed to reach it at the last attempt.
     #[must_use]
     pub fn is_mail_working(&self) -> bool {
-        self.can_send_mail() && !self.notifications.is_unreachable.load(Ordering::Relaxed)
+        self.notifications.can_send() && !self.notifications.is_unreachable.load(Ordering::Relaxed)
     }
 
     /// Sends a fixed text to an address, for the holder of the set-up link.

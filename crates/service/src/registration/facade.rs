@@ -66,15 +66,6 @@ delegate! {
 }
 
 impl Service {
-    /// The questions of the caller's program.
-    ///
-    /// # Errors
-    /// [`ServiceError::Malformed`] if the policy bundle has no text to sign.
-    #[doc(hidden)]
-    pub fn interview(&self, caller: &KeyRecord) -> Result<Interview, ServiceError> {
-        self.registration.interview(caller)
-    }
-
     /// The name of the person who holds this key, if it is on record.
     ///
     /// # Errors

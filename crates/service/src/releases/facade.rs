@@ -140,26 +140,3 @@ impl Service {
         Arc::clone(&self.releases).send_release(download)
     }
 }
-
-impl Service {
-    /// What the status of a submission is decided from.
-    ///
-    /// # Errors
-    /// A failing store or vault.
-    #[doc(hidden)]
-    pub async fn facts_of(
-        &self,
-        record: &attestry_store::ledger::SubmissionRecord,
-    ) -> Result<attestry_lifecycle::Facts, ServiceError> {
-        Box::pin(self.kernel.facts_of(record)).await
-    }
-
-    /// Whether a restore lost a release.
-    ///
-    /// # Errors
-    /// A failing store.
-    #[doc(hidden)]
-    pub async fn is_release_lost(&self, release: Uuid) -> Result<bool, ServiceError> {
-        self.releases.is_lost(release).await
-    }
-}

@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 use super::{MEMBERS_PER_PAGE, ReleaseTold, ReleasesService};
 use crate::{
-    ServiceError,
+    ServiceError, boxed,
     kernel::safeguards::{Safeguard, record},
 };
 
@@ -29,7 +29,8 @@ impl ReleasesService {
         Ok(self.kernel.ledger.lost_releases().payload(release).await?)
     }
 
-    pub(crate) async fn is_lost(&self, release: Uuid) -> Result<bool, ServiceError> {
+    #[boxed]
+    pub async fn is_lost(&self, release: Uuid) -> Result<bool, ServiceError> {
         Ok(self.lost_payload(release).await?.is_some())
     }
 

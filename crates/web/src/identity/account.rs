@@ -48,7 +48,7 @@ struct ReplacePage<'a> {
 
 /// `GET /replace`.
 async fn replace(State(app): App, _: Enrolls, f: Frame) -> Response {
-    f.show(&ReplacePage { f: &f, has_mail: app.service.can_send_mail() })
+    f.show(&ReplacePage { f: &f, has_mail: app.service.notifications.can_send() })
 }
 
 #[derive(Deserialize)]

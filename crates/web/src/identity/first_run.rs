@@ -33,7 +33,7 @@ struct SetupPage<'a> {
 
 /// `GET /setup`.
 async fn show(State(app): App, _: Enrolls, f: Frame) -> Response {
-    f.show(&SetupPage { f: &f, has_mail: app.service.can_send_mail() })
+    f.show(&SetupPage { f: &f, has_mail: app.service.notifications.can_send() })
 }
 
 #[derive(Deserialize)]

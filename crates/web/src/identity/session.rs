@@ -48,7 +48,7 @@ pub(crate) async fn sign_in(
     if f.member().is_some() && query.anew.is_none() {
         return Redirect::to(next).into_response();
     }
-    let (has_provider, has_mail) = (app.oidc.is_some(), app.service.can_send_mail());
+    let (has_provider, has_mail) = (app.oidc.is_some(), app.service.notifications.can_send());
     f.show(&SignInPage { f: &f, next, has_provider, has_mail })
 }
 

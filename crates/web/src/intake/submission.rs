@@ -285,7 +285,7 @@ pub(crate) async fn status(
     app: &AppState,
     record: &SubmissionRecord,
 ) -> Result<&'static str, Problem> {
-    Ok(app.service.facts_of(record).await?.status().as_str())
+    Ok(app.service.kernel.facts_of(record).await?.status().as_str())
 }
 
 /// What it consists of, with the files of those lists that the reader can open.

@@ -119,7 +119,7 @@ pub(super) async fn show(
     }
     let ids: Vec<Uuid> = taken_back.iter().map(|(it, _)| it.said.subject.0).collect();
     let names = SubmissionNames::load(&app, &f, &ids).await?;
-    let is_lost = app.service.is_release_lost(record.id).await?;
+    let is_lost = app.service.releases.is_lost(record.id).await?;
     let files = app.service.releases.size_of_release(&release).await?.filter(|_| !is_lost);
     let deliveries = app.service.releases.deliveries(key).await?;
     let delivery = deliveries.iter().find(|it| it.release.id == record.id);

@@ -143,7 +143,9 @@ async fn combined_pack(
     let scope = match of {
         PackSubject::Case(id) => PackScope::Case(id),
         PackSubject::Hold(id) => PackScope::Hold(id),
-        PackSubject::Person(who) => PackScope::Person(service.person_named(caller, &who).await?),
+        PackSubject::Person(who) => {
+            PackScope::Person(service.identity.person_named(caller, &who).await?)
+        }
         PackSubject::Release(version) => {
             PackScope::Release(service.release_named(caller, &version).await?)
         }

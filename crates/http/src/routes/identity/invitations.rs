@@ -63,7 +63,7 @@ async fn result_of(app: &AppState, outcome: Outcome) -> Result<BatchResult, Prob
     let status = outcome.as_str().to_owned();
     let (problem, invitation) = match outcome {
         Outcome::Invited(invited) => {
-            let emailed = app.service.can_send_mail();
+            let emailed = app.service.notifications.can_send();
             (None, Some(created(app, *invited, emailed).await?))
         }
         Outcome::Skipped(problem) => (Some(problem.to_string()), None),

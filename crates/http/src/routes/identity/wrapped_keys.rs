@@ -333,7 +333,7 @@ async fn send_link(
     peer: Option<Extension<ConnectInfo<SocketAddr>>>,
     body: Bytes,
 ) -> Result<StatusCode, Problem> {
-    if !app.service.can_send_mail() {
+    if !app.service.notifications.can_send() {
         let detail = "this service does not send e-mail; ask an administrator for a recovery link";
         return Err(Problem::not_found(detail));
     }

@@ -142,7 +142,7 @@ async fn show(
     let (record, _) =
         app.service.kernel.submission_for(&caller.key, Action::ReadSubmission, id).await?;
     let manifests = app.service.ledger().manifests_of(id).await.map_err(ServiceError::from)?;
-    let facts = app.service.facts_of(&record).await?;
+    let facts = app.service.kernel.facts_of(&record).await?;
     Ok(Json(SubmissionShown {
         submission: info(&record, &manifests),
         status: facts.status().as_str().to_owned(),

@@ -123,7 +123,7 @@ async fn transparent_statement(
         receipts: vec![app.service.log().receipt(index).await.map_err(ServiceError::from)?],
         issuer_key: Some(issuer_key),
         log_proof: Some(checkpointed_proof(&app, index, wait.wait).await?),
-        payload: app.service.status_record(index, statement.header()).await?,
+        payload: app.service.kernel.status_record(index, statement.header()).await?,
     };
     let bytes = attachments.encode(&statement).map_err(ServiceError::from)?;
     Ok(([(header::CONTENT_TYPE, HeaderValue::from_static(COSE))], bytes).into_response())

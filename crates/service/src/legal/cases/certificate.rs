@@ -378,7 +378,7 @@ impl LegalService {
                 (_, Some(declared)) => (Answer::Remains, Some(declared)),
                 _ => (Answer::Outstanding, None),
             };
-            if answer == Answer::Outstanding && Box::pin(self.is_deletion_paused(record)).await? {
+            if answer == Answer::Outstanding && self.is_deletion_paused(record).await? {
                 findings.not_asked.insert(recipients.len());
             }
             recipients.push(Recipient {

@@ -144,7 +144,7 @@ impl LegalService {
         has_natives: bool,
     ) -> Result<Matter, ServiceError> {
         let attachments = self.case_documents(officer, id).await?;
-        let case = Box::pin(self.case(officer, id)).await?;
+        let case = self.case(officer, id).await?;
         let mut history = History { audience, events: Vec::new(), withheld: BTreeMap::new() };
         Box::pin(self.add_history(&case, &mut history)).await?;
         Box::pin(self.add_internal_work(officer, &case, &mut history)).await?;

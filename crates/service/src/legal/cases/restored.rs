@@ -58,7 +58,7 @@ impl LegalService {
     }
 
     /// Whether an entry that a restore lost may have superseded this one.
-    pub(in crate::legal) fn precedes_loss(&self, entry: LeafIndex) -> bool {
+    pub fn precedes_loss(&self, entry: LeafIndex) -> bool {
         self.last_loss().is_some_and(|restored| entry < restored)
     }
 

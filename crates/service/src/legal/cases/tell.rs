@@ -302,7 +302,7 @@ impl LegalService {
         }
         let mut board = self.with_deadlines(open)?;
         for case in board.iter_mut().filter(|case| case.clocks.iter().any(|clock| clock.overdue)) {
-            let paused = Box::pin(self.paused_deadlines(&case.record)).await?;
+            let paused = self.paused_deadlines(&case.record).await?;
             case.clocks.retain(|clock| !paused.contains(&clock.name));
         }
         Ok(board)
@@ -384,7 +384,7 @@ impl LegalService {
         let arrivals: Vec<i64> = counters.iter().map(|counter| counter.at).collect();
         let mut clocks = self.all_clocks(record, &history, &arrivals, &extensions)?;
         if clocks.iter().any(|clock| clock.overdue) {
-            let paused = Box::pin(self.paused_deadlines(record)).await?;
+            let paused = self.paused_deadlines(record).await?;
             clocks.iter_mut().for_each(|clock| clock.overdue &= !paused.contains(&clock.name));
         }
         Ok(clocks)

@@ -197,9 +197,7 @@ impl LegalService {
         let is_in_text =
             looked_for.words.is_some() || looked_for.excerpt.is_some() || example.is_some();
         let failures = match is_in_text && searched.next.is_none() {
-            true => {
-                Box::pin(self.reader_failures(officer, searched.program.as_deref(), stated)).await?
-            }
+            true => self.reader_failures(officer, searched.program.as_deref(), stated).await?,
             false => Vec::new(),
         };
         let mut statuses = BTreeMap::new();

@@ -22,10 +22,7 @@ const SUBMISSIONS_READ: u32 = 200;
 
 impl RegistrationService {
     /// The questions of the caller's program.
-    pub(in crate::registration) fn interview(
-        &self,
-        caller: &KeyRecord,
-    ) -> Result<Interview, ServiceError> {
+    pub fn interview(&self, caller: &KeyRecord) -> Result<Interview, ServiceError> {
         let policies = self.kernel.policies();
         let further = policies.questions().of(&caller.program);
         let format = self.kernel.known_format();

@@ -144,7 +144,8 @@ async fn checklist(app: &AppState, progress: &Progress, is_backed_up: bool) -> V
     let is_confined = app.service.worker_confinement().await.is_ok();
     let gaps = app.service.installation_gaps();
     let passes = |name: &str| !gaps.contains(&name);
-    let mail = if app.service.can_send_mail() { "setup-mail-broken" } else { "setup-mail-how" };
+    let mail =
+        if app.service.notifications.can_send() { "setup-mail-broken" } else { "setup-mail-how" };
     let check = |what, how, is_done, role| Check { what, how, is_done, role };
     vec![
         check("setup-mail", mail, passes(installation::MAIL), None),

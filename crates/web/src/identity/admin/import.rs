@@ -286,7 +286,7 @@ async fn preview_of<'a>(
         new,
         has_updates,
         people: serde_json::to_string(&listed).unwrap_or_default(),
-        has_mail: app.service.can_send_mail(),
+        has_mail: app.service.notifications.can_send(),
     })
 }
 

@@ -57,7 +57,7 @@ pub(super) async fn show(
         awaits_approval = awaits_approval
             || app.service.notifications.awaits_approval(&invited.invitation).await?;
     }
-    let has_mail = app.service.can_send_mail();
+    let has_mail = app.service.notifications.can_send();
     let is_emailed =
         has_mail && !(has_mail_failed && invited.iter().all(|(_, it)| !it.code.is_empty()));
     if is_emailed {

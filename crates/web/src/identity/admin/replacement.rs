@@ -172,7 +172,7 @@ async fn page(
         is_replaced,
         request,
         takes_one: lost.takes_one,
-        has_mail: app.service.can_send_mail(),
+        has_mail: app.service.notifications.can_send(),
         link,
         methods: IdentityMethod::ALL,
         typed,

@@ -89,7 +89,7 @@ pub(super) async fn draft(
     };
     let submission = draft.submission.0;
     let newest = app.service.registration.newest_about(&caller.key, submission).await?;
-    let interview = app.service.interview(&caller.key)?;
+    let interview = app.service.registration.interview(&caller.key)?;
     let checked = match interview.check(&draft.replies) {
         Ok(checked) => checked,
         Err(faults) => return Ok(refuse_answers(&f, &interview, &faults)),

@@ -246,7 +246,7 @@ async fn show(
     }
     let remembered = app.service.registration.remembered(&caller.key).await?;
     let signer = app.service.signer_name(&caller.key).await?;
-    let interview = app.service.interview(&caller.key)?;
+    let interview = app.service.registration.interview(&caller.key)?;
     let blocking: Vec<Severity> = SEVERITIES.into_iter().filter(|it| *it >= THRESHOLD).collect();
     let module = app.service.browser_module().map(|it| module::locations(app, &it));
     let allows_originals = app.service.identity.allows_originals(&caller.key.program).await?;

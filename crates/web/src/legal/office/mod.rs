@@ -500,7 +500,7 @@ async fn show_matter(
         history: history.map(|(state, at)| (state.as_str(), f.time(*at))).collect(),
         has_address: enter::has_address(&told),
         has_erased: told.erasures.1 > 0,
-        may_be_outdated: app.service.precedes_loss(told.record.step),
+        may_be_outdated: app.service.legal.precedes_loss(told.record.step),
         came: Came::of(app, key, &told).await?,
         said: said(f, &told, officers, &titles),
         // A letter answers the form in its own words.
