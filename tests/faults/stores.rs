@@ -150,7 +150,7 @@ impl<L: Ledger> Ledger for FaultyLedger<L> {
         self.later_stores()?.notices()
     }
 
-    fn built_in(&self) -> Option<&attestry_store::full::SqlLedger> {
+    fn built_in(&self) -> Option<&dyn attestry_store::full::BuiltIn> {
         self.later_stores()?.built_in()
     }
 

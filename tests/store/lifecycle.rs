@@ -41,23 +41,23 @@ const PERSON: Uuid = Uuid::from_u128(3 << 64);
 const CASE: Uuid = Uuid::from_u128(4 << 64);
 
 fn directory(ledger: &dyn Ledger) -> &dyn Directory {
-    ledger.directory().unwrap()
+    ledger.built_in().unwrap()
 }
 
 fn review_claims(ledger: &dyn Ledger) -> &dyn ReviewClaims {
-    ledger.claims_of_reviewers().unwrap()
+    ledger.built_in().unwrap()
 }
 
 fn persons(ledger: &dyn Ledger) -> &dyn Persons {
-    ledger.legal().persons().unwrap()
+    ledger.built_in().unwrap()
 }
 
 fn inventory(ledger: &dyn Ledger) -> &dyn Inventory {
-    ledger.legal().inventory().unwrap()
+    ledger.built_in().unwrap()
 }
 
 fn scope(ledger: &dyn Ledger) -> &dyn Scope {
-    ledger.legal().scope().unwrap()
+    ledger.built_in().unwrap()
 }
 
 fn ids(records: Vec<SubmissionRecord>) -> Vec<Uuid> {

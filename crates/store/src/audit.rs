@@ -16,7 +16,7 @@ use attestry_proof::{hash::Hash, key::Thumbprint, log::tile::TileId};
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use super::{files::ObjectId, ledger::StoreError};
+use super::{error::StoreError, files::ObjectId};
 pub use cosignatures::{CosignaturesAudit, RawCosignature};
 pub use matters::{MattersAudit, RawCase, RawErasure, RawHold};
 pub use people::{PeopleAudit, RawApproval, RawPolicyFile, RawProfile, RawReview, RawStanding};

@@ -8,7 +8,7 @@ use attestry_proof::hash::Hash;
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use crate::{files::ObjectId, ledger::StoreError};
+use crate::{error::StoreError, files::ObjectId};
 
 /// Set in a stored size whose low bits are encrypted. The other bits are still right.
 pub const MASKED: u64 = 1 << 62;

@@ -23,6 +23,7 @@ use crate::{
 };
 
 pub use super::effects::{Effect, Precondition};
+pub use super::error::StoreError;
 pub use super::records::{
     AttestationSet, DraftOutcome, DraftRecord, Invitation, KeyRecord, ManifestRecord, PublicWord,
     PurposeSet, Review, Role, Roles, SubmissionRecord,
@@ -128,58 +129,6 @@ pub enum AppendError {
     /// The database did not say whether it committed.
     #[error("the outcome of the commit is unknown: {0}")]
     Unknown(#[source] StoreError),
-}
-
-/// The database failed, or holds what it cannot hold.
-#[derive(Debug, thiserror::Error)]
-pub enum StoreError {
-    /// The engine reported an error.
-    #[error("database: {0}")]
-    Engine(#[from] sqlx::Error),
-    /// The schema could not be brought up to date.
-    #[error("database schema: {0}")]
-    Migration(#[from] sqlx::migrate::MigrateError),
-    /// Content was deleted, but copies may still be in the database's files: others kept reading.
-    #[error("the write-ahead log could not be emptied: another process or a long read is using it")]
-    NotSettled,
-    /// A stored value is impossible.
-    #[error("the database contains an invalid {what} at {place}")]
-    Corrupt {
-        /// Which kind of row.
-        what: &'static str,
-        /// Its key.
-        place: u64,
-    },
-}
-
-impl StoreError {
-    /// The database did not answer in the time that the caller allows.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn timed_out() -> Self {
-        Self::Engine(sqlx::Error::PoolTimedOut)
-    }
-
-    /// The database must not be used, for this reason.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn unusable(reason: String) -> Self {
-        Self::Engine(sqlx::Error::InvalidArgument(reason))
-    }
-
-    /// Whether SQLite reports a file that is corrupt or is not a database.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn is_damaged_file(&self) -> bool {
-        let Self::Engine(sqlx::Error::Database(cause)) = self else { return false };
-        cause.code().is_some_and(|code| ["11", "26"].contains(&&*code))
-    }
-
-    /// Whether the database is out of reach for now.
-    #[must_use]
-    pub fn is_unavailable(&self) -> bool {
-        matches!(self, Self::Engine(error) if crate::db::is_unavailable(error))
-    }
 }
 
 /// One stored entry.
@@ -447,9 +396,9 @@ pub trait Ledger: Send + Sync {
         None
     }
 
-    /// The built-in ledger, which has the stores that no released trait offers. See [`crate::full`].
+    /// The stores that only the built-in ledger has. See [`crate::full`].
     #[doc(hidden)]
-    fn built_in(&self) -> Option<&crate::full::SqlLedger> {
+    fn built_in(&self) -> Option<&dyn crate::full::BuiltIn> {
         None
     }
 

@@ -11,6 +11,7 @@ pub mod clearance;
 pub mod confidential;
 mod db;
 pub mod effects;
+mod error;
 #[doc(hidden)]
 pub mod fence;
 pub mod files;

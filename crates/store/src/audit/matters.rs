@@ -5,7 +5,7 @@ use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use super::Rows;
-use crate::ledger::StoreError;
+use crate::error::StoreError;
 
 /// A row of `cases`, with those that hang on it.
 #[derive(Clone, Debug)]

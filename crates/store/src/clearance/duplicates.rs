@@ -4,7 +4,7 @@ use attestry_proof::{hash::Hash, payload::flags::Flag, size::LeafIndex};
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use crate::{ledger::StoreError, legal::search::Term};
+use crate::{error::StoreError, legal::search::Term};
 
 /// A file that blocks the clearance of its submission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

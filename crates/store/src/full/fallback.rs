@@ -21,10 +21,10 @@ use futures_util::{
 };
 use uuid::Uuid;
 
-use super::MissingStore;
 use crate::{
     clearance::{claims::*, duplicates::*, notes::*},
     confidential::*,
+    error::MissingStore,
     format::Formats,
     identity::{accounts::*, directory::*, governance::*, people::PersonRecord, sign_ins::*},
     ledger::{Invitation, KeyRecord, Ledger, Role, Roles},

@@ -10,7 +10,7 @@ mod fallback;
 use std::{ops::Deref, sync::Arc};
 
 use self::fallback::Fallback;
-pub use crate::sql::ledger::SqlLedger;
+pub use crate::error::MissingStore;
 use crate::{
     clearance::{claims::ReviewClaims, duplicates::Duplicates, notes::FileNotes},
     confidential::Confidential,
@@ -18,7 +18,7 @@ use crate::{
     identity::{
         accounts::Accounts, directory::Directory, governance::Governance, sign_ins::SignIns,
     },
-    ledger::{Ledger, StoreError},
+    ledger::Ledger,
     legal::{
         coverage::Coverage,
         inventory::Inventory,
@@ -34,6 +34,26 @@ use crate::{
     usage::Usage,
 };
 
+/// The stores whose traits are not public, so that only the built-in ledger implements them.
+pub trait BuiltIn:
+    Confidential
+    + Formats
+    + Usage
+    + Directory
+    + Accounts
+    + SignIns
+    + Governance
+    + Portal
+    + FileNotes
+    + ReviewClaims
+    + Scope
+    + Persons
+    + Inventory
+    + LostReleases
+    + Overview
+{
+}
+
 /// A ledger with all of its stores.
 pub struct FullLedger(Fallback);
 
@@ -44,7 +64,7 @@ macro_rules! stores {
         pub fn $name(&self) -> &dyn $store {
             let $ledger: &dyn Ledger = &**self;
             match $own {
-                Some(store) => store,
+                Some(store) => store as &dyn $store,
                 None => &self.0,
             }
         }
@@ -89,26 +109,5 @@ impl Deref for FullLedger {
 
     fn deref(&self) -> &Self::Target {
         &*self.0.0
-    }
-}
-
-/// An operation needs a store that the ledger lacks.
-#[derive(Debug, thiserror::Error)]
-#[error("it has no store for {0}")]
-pub struct MissingStore(&'static str);
-
-impl MissingStore {
-    /// The missing store that caused an error, if one did.
-    #[must_use]
-    pub fn behind(error: &StoreError) -> Option<&Self> {
-        let StoreError::Engine(sqlx::Error::Configuration(cause)) = error else { return None };
-        cause.downcast_ref()
-    }
-}
-
-/// `StoreError` is exhaustive and released, so it cannot get a variant for this.
-impl From<MissingStore> for StoreError {
-    fn from(missing: MissingStore) -> Self {
-        Self::Engine(sqlx::Error::Configuration(Box::new(missing)))
     }
 }

@@ -11,7 +11,7 @@ use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use crate::{
-    ledger::StoreError,
+    error::StoreError,
     legal::MattersOn,
     records::{KeyRecord, SubmissionRecord},
 };

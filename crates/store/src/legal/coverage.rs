@@ -5,7 +5,7 @@ use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use super::HoldRecord;
-use crate::ledger::StoreError;
+use crate::error::StoreError;
 
 /// What the database must do so that holds by search cover later matches.
 pub trait Coverage: Send + Sync {

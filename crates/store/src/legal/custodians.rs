@@ -8,7 +8,7 @@ use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use super::HoldRecord;
-use crate::{ledger::StoreError, notifications::outbox::NewMessage};
+use crate::{error::StoreError, notifications::outbox::NewMessage};
 
 /// What commits with the entry of a statement.
 #[derive(Clone, Debug, PartialEq, Eq)]

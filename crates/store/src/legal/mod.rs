@@ -26,7 +26,7 @@ use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use self::parties::ExtensionRecord;
-use super::ledger::StoreError;
+use super::error::StoreError;
 use crate::clearance::duplicates::Duplicates;
 
 /// What a hold is on.
@@ -191,9 +191,9 @@ pub trait Legal: Send + Sync {
         None
     }
 
-    /// The built-in ledger, which has the stores that no released trait offers. See [`crate::full`].
+    /// The stores that only the built-in ledger has. See [`crate::full`].
     #[doc(hidden)]
-    fn built_in(&self) -> Option<&crate::full::SqlLedger> {
+    fn built_in(&self) -> Option<&dyn crate::full::BuiltIn> {
         None
     }
 

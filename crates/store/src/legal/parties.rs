@@ -13,7 +13,7 @@ use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use super::CaseRecord;
-use crate::ledger::StoreError;
+use crate::error::StoreError;
 
 /// What a keyed fingerprint is of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

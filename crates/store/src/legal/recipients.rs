@@ -8,7 +8,7 @@ use attestry_proof::{key::Thumbprint, size::LeafIndex};
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use crate::{ledger::StoreError, notifications::outbox::NewMessage, releases::ReleaseRecord};
+use crate::{error::StoreError, notifications::outbox::NewMessage, releases::ReleaseRecord};
 
 /// How far somebody is who has a copy of what a case takes down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,7 +3,7 @@
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use crate::ledger::StoreError;
+use crate::error::StoreError;
 
 /// A program in which it is time to look for what is due.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use attestry_proof::{hash::Hash, size::LeafIndex};
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use crate::ledger::StoreError;
+use crate::error::StoreError;
 
 /// A keyed fingerprint of a word or of a file's digest.
 pub type Term = [u8; 16];

@@ -6,7 +6,7 @@
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use crate::ledger::StoreError;
+use crate::error::StoreError;
 
 /// How long an e-mail that was given up can be sent again.
 pub(crate) const FAILED_KEPT_S: i64 = 30 * 24 * 3600;

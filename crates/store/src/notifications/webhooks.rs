@@ -4,7 +4,7 @@ use attestry_proof::key::Thumbprint;
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use crate::ledger::StoreError;
+use crate::error::StoreError;
 
 /// Where somebody wants to be called.
 #[derive(Clone, Debug, PartialEq, Eq)]

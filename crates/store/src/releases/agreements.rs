@@ -7,7 +7,7 @@ use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use crate::ledger::StoreError;
+use crate::error::StoreError;
 
 /// What commits with the entry of a statement about an agreement.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -22,7 +22,7 @@ use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use self::recalls::Recalls;
-use super::ledger::StoreError;
+use super::error::StoreError;
 
 /// A release that is being prepared.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -84,9 +84,9 @@ pub trait Releases: Send + Sync {
         None
     }
 
-    /// The built-in ledger, which has the stores that no released trait offers. See [`crate::full`].
+    /// The stores that only the built-in ledger has. See [`crate::full`].
     #[doc(hidden)]
-    fn built_in(&self) -> Option<&crate::full::SqlLedger> {
+    fn built_in(&self) -> Option<&dyn crate::full::BuiltIn> {
         None
     }
 

@@ -4,7 +4,7 @@ use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use crate::{ledger::StoreError, legal::CaseRecord, notifications::outbox::NewMessage};
+use crate::{error::StoreError, legal::CaseRecord, notifications::outbox::NewMessage};
 
 /// Who handles a public notice.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use super::ReleaseRecord;
-use crate::{ledger::StoreError, legal::recipients::RecipientRecord};
+use crate::{error::StoreError, legal::recipients::RecipientRecord};
 
 /// A submission that is considered for a release.
 #[derive(Clone, Copy, Debug)]

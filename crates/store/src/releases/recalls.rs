@@ -4,7 +4,7 @@ use attestry_proof::{hash::Hash, payload::withdrawal::Purpose, size::LeafIndex};
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use crate::{ledger::StoreError, notifications::outbox::NewMessage};
+use crate::{error::StoreError, notifications::outbox::NewMessage};
 
 /// The releases for one purpose that have a submission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use super::ReleaseRecord;
-use crate::ledger::StoreError;
+use crate::error::StoreError;
 
 /// What commits with the entry of a consumer's statement, or of what the service says of a download.
 #[derive(Clone, Debug, PartialEq, Eq)]

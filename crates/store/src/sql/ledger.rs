@@ -99,6 +99,8 @@ impl SqlLedger {
     }
 }
 
+impl crate::full::BuiltIn for SqlLedger {}
+
 impl Ledger for SqlLedger {
     fn head(&self) -> BoxFuture<'_, Result<Option<Head>, StoreError>> {
         async { read::head(&mut *self.readers.acquire().await?).await }.boxed()
@@ -480,7 +482,7 @@ impl Ledger for SqlLedger {
         self.nodes.as_ref()
     }
 
-    fn built_in(&self) -> Option<&SqlLedger> {
+    fn built_in(&self) -> Option<&dyn crate::full::BuiltIn> {
         Some(self)
     }
 

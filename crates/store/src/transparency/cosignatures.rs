@@ -3,7 +3,7 @@
 use attestry_proof::size::TreeSize;
 use futures_util::future::BoxFuture;
 
-use crate::ledger::StoreError;
+use crate::error::StoreError;
 
 /// A witness's signature on a checkpoint.
 #[derive(Clone, Debug, PartialEq, Eq)]

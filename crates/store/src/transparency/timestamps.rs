@@ -3,7 +3,7 @@
 use attestry_proof::size::{LeafIndex, TreeSize};
 use futures_util::future::BoxFuture;
 
-use crate::ledger::StoreError;
+use crate::error::StoreError;
 
 /// A checkpoint that an authority stamped, and the token.
 #[derive(Clone, Debug, PartialEq, Eq)]

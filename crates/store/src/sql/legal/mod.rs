@@ -248,7 +248,7 @@ impl Legal for SqlLedger {
         Some(self)
     }
 
-    fn built_in(&self) -> Option<&SqlLedger> {
+    fn built_in(&self) -> Option<&dyn crate::full::BuiltIn> {
         Some(self)
     }
 

@@ -234,7 +234,7 @@ impl Releases for SqlLedger {
         Some(self)
     }
 
-    fn built_in(&self) -> Option<&SqlLedger> {
+    fn built_in(&self) -> Option<&dyn crate::full::BuiltIn> {
         Some(self)
     }
 
