@@ -15,7 +15,7 @@ use crate::{
     identity::{
         approvals::Requester,
         enroll::{INVITATION_SECONDS, program_name},
-        members::PersonProfile,
+        profile::PersonProfile,
     },
     notifications::members::link,
 };

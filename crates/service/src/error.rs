@@ -19,7 +19,7 @@ use attestry_store::{
 use attestry_vault::{KeysError, VaultError};
 use uuid::Uuid;
 
-use crate::kernel::authorize::Refusal;
+use crate::kernel::refusal::Refusal;
 
 /// A refusal, or a failure underneath.
 #[derive(Debug, thiserror::Error)]

@@ -20,12 +20,12 @@ use crate::{
     identity::{
         approvals::{Pending, Requester},
         enroll::program_name,
-        members::PersonProfile,
     },
     kernel::authorize::{Action, Thing},
 };
 
 pub use crate::identity::approvals::DUAL_CONTROL_RULE;
+use crate::identity::profile::PersonProfile;
 
 /// A key and, if they are known, its holder's name and address.
 pub type Holder = (KeyRecord, Option<PersonProfile>);

@@ -10,13 +10,13 @@ use futures_util::future::BoxFuture;
 use crate::{
     Service, ServiceError,
     identity::{
-        enroll::OPERATIONS,
         invitee::{Invitee, RowProblem, check},
         labels::is_title,
-        members::PersonProfile,
+        profile::PersonProfile,
         unlocking::Slot,
         wrapped_keys::NewWrappedKey,
     },
+    kernel::case_access::OPERATIONS,
 };
 
 /// The program that a new service has for work.

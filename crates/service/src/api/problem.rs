@@ -7,8 +7,7 @@ use http::StatusCode;
 
 use crate::{
     Rejection, ServiceError,
-    kernel::restrictions::Restriction,
-    kernel::{health::Dependency, quotas},
+    kernel::{health::Dependency, quotas, refusal::Restriction},
     registration::attestations::AttestationsRefused,
 };
 

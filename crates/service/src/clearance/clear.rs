@@ -30,9 +30,10 @@ use super::{ClearanceService, flags, status::left_for_later};
 use crate::{
     ServiceError, boxed,
     kernel::{
-        authorize::{Action, Refusal},
+        authorize::Action,
         genesis::{engine, timestamp},
         read::no_submission,
+        refusal::Refusal,
         statements::StatementsAbout,
     },
 };

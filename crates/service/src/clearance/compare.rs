@@ -16,7 +16,7 @@ use attestry_store::ledger::KeyRecord;
 use attestry_vault::VaultError;
 use uuid::Uuid;
 
-use super::{ClearanceService, review::Sides, show::failed};
+use super::{ClearanceService, documents::failed, review::Sides};
 use crate::{
     ServiceError, boxed,
     kernel::{access::Stated, authorize::Action},

@@ -14,7 +14,7 @@ use attestry_vault::VaultError;
 use bytes::Bytes;
 use uuid::Uuid;
 
-use super::{ClearanceService, show::failed};
+use super::ClearanceService;
 use crate::{
     ServiceError,
     kernel::{authorize::Action, sync::Mutex},
@@ -105,6 +105,10 @@ pub(crate) fn ending(name: &str, kind: Kind) -> Option<&'static str> {
     let (_, ending) = name.rsplit_once('.')?;
     let form = FORMS.iter().find(|(known, _)| ending.eq_ignore_ascii_case(known));
     form.filter(|(_, looks)| *looks == kind).map(|(known, _)| *known)
+}
+
+pub(crate) fn failed(error: &dyn std::fmt::Display) -> ServiceError {
+    ServiceError::Malformed { what: "file", reason: error.to_string() }
 }
 
 impl ClearanceService {

@@ -313,7 +313,3 @@ pub(super) fn drawn<T>(drawn: Result<T, DrawError>) -> Option<T> {
 fn limits() -> Limits {
     Limits { depth_max: 1, ..crate::intake::anonymize::view_limits() }
 }
-
-pub(crate) fn failed(error: &dyn std::fmt::Display) -> ServiceError {
-    ServiceError::Malformed { what: "file", reason: error.to_string() }
-}

@@ -20,12 +20,14 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::{IdentityService, enroll::OPERATIONS};
+use super::IdentityService;
 use crate::{
     ServiceError,
     kernel::{
-        authorize::{Action, Refusal, Thing},
+        authorize::{Action, Thing},
+        case_access::OPERATIONS,
         genesis::line,
+        refusal::Refusal,
     },
 };
 

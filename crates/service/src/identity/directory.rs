@@ -14,7 +14,7 @@ use attestry_store::{
 use attestry_vault::{KeysError, VaultError};
 use uuid::Uuid;
 
-use super::{IdentityService, invitee::Invitee, members::PersonProfile};
+use super::{IdentityService, invitee::Invitee, profile::PersonProfile};
 use crate::{
     ServiceError, boxed,
     kernel::authorize::{Action, Thing},

@@ -21,8 +21,9 @@ use uuid::Uuid;
 use super::{
     IdentityService,
     approvals::{Pending, Requester},
-    members::PersonProfile,
+    profile::PersonProfile,
 };
+pub use crate::kernel::case_access::OPERATIONS;
 use crate::{
     ServiceError, boxed,
     kernel::{
@@ -32,8 +33,6 @@ use crate::{
     },
 };
 
-/// The program whose administrators run the service and open the others.
-pub const OPERATIONS: &str = "operations";
 /// How long an invitation is good for.
 pub const INVITATION_SECONDS: i64 = 7 * 24 * 3600;
 

@@ -25,7 +25,7 @@ use uuid::Uuid;
 use super::{
     directory::{Filter, Person},
     enroll::Invited,
-    members::PersonProfile,
+    profile::PersonProfile,
     programs::{NewProgram, ProgramProfile},
     progress::Progress,
     sessions::{Challenge, OpenedSession, SessionSecret},

@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet, hash_map::Entry};
 use attestry_scrub::spellings;
 use serde::{Deserialize, Serialize};
 
-use super::members::{PROFILE_TEXT_BYTES_MAX, PersonProfile};
+use super::profile::{PROFILE_TEXT_BYTES_MAX, PersonProfile};
 pub(super) use crate::kernel::person::is_unprintable;
 
 /// Most people in one list.

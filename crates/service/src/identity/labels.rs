@@ -7,12 +7,14 @@ use attestry_proof::key::Thumbprint;
 use attestry_store::ledger::KeyRecord;
 
 use super::{
-    IdentityService, enroll::OPERATIONS, invitee::is_unprintable, members::PersonProfile,
-    programs::ProgramProfile,
+    IdentityService, invitee::is_unprintable, profile::PersonProfile, programs::ProgramProfile,
 };
 use crate::{
     Service, ServiceError, boxed,
-    kernel::authorize::{Action, Thing},
+    kernel::{
+        authorize::{Action, Thing},
+        case_access::OPERATIONS,
+    },
 };
 
 /// Longest title, in characters.

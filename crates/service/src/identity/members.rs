@@ -13,6 +13,7 @@ use futures_util::future::try_join_all;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+pub use super::profile::{PROFILE_TEXT_BYTES_MAX, PersonProfile};
 use super::{
     IdentityService,
     fingerprint::claim_of,
@@ -20,30 +21,11 @@ use super::{
 };
 use crate::{
     ServiceError, boxed,
-    identity::enroll::OPERATIONS,
-    kernel::authorize::{Action, Thing},
+    kernel::{
+        authorize::{Action, Thing},
+        case_access::OPERATIONS,
+    },
 };
-
-/// Longest name or address, in bytes.
-pub const PROFILE_TEXT_BYTES_MAX: usize = 254;
-
-/// Name and address of a person, sealed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct PersonProfile {
-    /// Name, as the person writes it.
-    pub name: String,
-    /// E-mail address.
-    pub email: String,
-}
-
-impl PersonProfile {
-    /// On one line each. Earlier releases, and identity providers, give names with control characters.
-    pub(crate) fn printable(self) -> Self {
-        let clean = |text: String| text.replace(is_unprintable, " ").trim().to_owned();
-        Self { name: clean(self.name), email: clean(self.email) }
-    }
-}
 
 impl IdentityService {
     /// The person with this address in the program; a new one if nobody has it there yet. What one

@@ -18,6 +18,7 @@ pub mod passkeys;
 mod personal_data;
 #[doc(hidden)]
 pub mod placeholder;
+pub(crate) mod profile;
 pub mod programs;
 #[doc(hidden)]
 pub mod progress;

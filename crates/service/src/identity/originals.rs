@@ -6,7 +6,10 @@ use attestry_store::ledger::KeyRecord;
 use super::IdentityService;
 use crate::{
     ServiceError, boxed,
-    kernel::authorize::{Action, Refusal, Thing},
+    kernel::{
+        authorize::{Action, Thing},
+        refusal::Refusal,
+    },
 };
 
 /// The rule that a refusal names.

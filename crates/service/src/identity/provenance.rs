@@ -64,7 +64,7 @@ impl IdentityService {
         Ok(match (appointment.link, inviter) {
             (Some(LinkRoute::Mailbox | LinkRoute::SingleSignOn | LinkRoute::Host), _) => true,
             (_, Some(inviter)) => {
-                self.kernel.key(inviter).await?.program == super::enroll::OPERATIONS
+                self.kernel.key(inviter).await?.program == crate::kernel::case_access::OPERATIONS
             }
             (_, None) => false,
         })

@@ -16,11 +16,12 @@ use attestry_store::ledger::{Effect, KeyRecord, Precondition, Role};
 use attestry_vault::KeysError;
 use chrono::{DateTime, Utc};
 
-use super::{IdentityService, enroll::OPERATIONS};
+use super::IdentityService;
 use crate::{
     ServiceError,
     kernel::{
         authorize::{Action, Thing},
+        case_access::OPERATIONS,
         genesis::timestamp,
         sealing::sealed_under,
     },

@@ -21,7 +21,7 @@ use uuid::Uuid;
 use super::{
     IdentityService,
     enroll::Invited,
-    members::{PROFILE_TEXT_BYTES_MAX, PersonProfile},
+    profile::{PROFILE_TEXT_BYTES_MAX, PersonProfile},
     sessions::OpenedSession,
 };
 use crate::{ServiceError, boxed};

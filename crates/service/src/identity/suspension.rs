@@ -17,7 +17,8 @@ use crate::{
     Service, ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
-        restrictions::{Restriction, is_staff_role},
+        refusal::Restriction,
+        restrictions::is_staff_role,
         safeguards::{Safeguard, record},
     },
 };

@@ -12,10 +12,9 @@ use bytes::Bytes;
 
 use super::{
     IntakeService,
-    beforehand::Turn,
     names::{CONTRACTOR_TIME, TimeLimited},
-    reader::required,
-    scan::malformed,
+    reader::{malformed, required},
+    turns::Turn,
 };
 use crate::ServiceError;
 

@@ -34,11 +34,7 @@ use super::{
 };
 use crate::{
     ServiceError, boxed,
-    kernel::{
-        access::Stated,
-        authorize::{Action, Refusal},
-        statements::StatementsAbout,
-    },
+    kernel::{access::Stated, authorize::Action, refusal::Refusal, statements::StatementsAbout},
 };
 
 /// Most bytes of all notes of a submission, in all its versions.

@@ -2,8 +2,10 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use attestry_api::intake::decisions::{DecisionsInfo, FileDecisions};
-use attestry_api::legal::organizations::ExclusionDigests;
+use attestry_api::{
+    intake::decisions::{DecisionsInfo, FileDecisions},
+    legal::organizations::ExclusionDigests,
+};
 use attestry_proof::{
     hash::Hash, key::Thumbprint, manifest::Manifest, record::EndClient, size::LeafIndex,
 };
@@ -16,12 +18,12 @@ use uuid::Uuid;
 
 use super::{
     anonymize::{Operation, Outcome},
-    beforehand::{Busy, Turn},
     browser_module::BrowserModule,
     drafts::Swept,
     names::Names,
     sketch::Sketch,
     task::TaskCheck,
+    turns::{Busy, Turn},
 };
 use crate::{
     Service, ServiceError,
@@ -104,7 +106,7 @@ impl Service {
         let read = move || {
             roster::in_sheets(&sheets.map_err(roster::unusable)?, sheet.as_deref(), reads_roles)
         };
-        tokio::task::spawn_blocking(read).await.map_err(|error| super::scan::malformed(&error))
+        tokio::task::spawn_blocking(read).await.map_err(|error| super::reader::malformed(&error))
     }
 
     pub fn set_browser_module(&self, module: BrowserModule) {

@@ -24,8 +24,15 @@ use futures_util::future::join_all;
 use uuid::Uuid;
 
 use super::{
-    IntakeService, party_index::Declarations, phrases::pairs, recent::RecentPayloads,
-    recent_manifests::TERMS_MAX, scan::malformed, words::words,
+    IntakeService,
+    damaged::{report_damaged, skip_damaged},
+    party_index::Declarations,
+    phrases::{pairs, text_terms},
+    reader::malformed,
+    recent::RecentPayloads,
+    recent_manifests::TERMS_MAX,
+    terms::{TERMS, file_term, pair_term, word_term},
+    words::words,
 };
 use crate::{ServiceError, kernel::own_ids::own_id};
 
@@ -44,9 +51,6 @@ const LISTS_AT_ONCE: usize = 8;
 const SHORT_LIST_BYTES_MAX: u64 = 16 << 10;
 /// Lines of a summary that are random numbers: their parts are no words, and each would be a row of its own.
 const RANDOM: [&str; 2] = ["Submission", "Salt"];
-/// Whose key the terms are made with: that of an id nobody has.
-pub(crate) const TERMS: Uuid = own_id(*b"attestry-termsv1");
-
 /// The state of the index in this process.
 #[derive(Default)]
 pub(super) struct Index {
@@ -405,51 +409,6 @@ impl Collected {
     }
 }
 
-/// An outage stays an error, since skipping the entry would hide its duplicates for good.
-pub(super) fn skip_damaged(
-    submission: Uuid,
-    index: LeafIndex,
-    indexed: Result<(), ServiceError>,
-) -> Result<(), ServiceError> {
-    match indexed {
-        Err(error @ ServiceError::Store(_)) => return Err(error),
-        Err(ServiceError::Vault(error)) if error.is_transient() => return Err(error.into()),
-        Err(error) => report_damaged(submission, index, &error),
-        Ok(()) => {}
-    }
-    Ok(())
-}
-
-/// `fsck` finds what is damaged; later entries do not wait for that.
-fn report_damaged(submission: Uuid, index: LeafIndex, error: &ServiceError) {
-    tracing::error!(%submission, %index, %error, "could not be indexed for search");
-}
-
 fn made_with(key: &SubmissionKey) -> Hash {
     key.fingerprint("attestry/search/v1", "")
-}
-
-pub(super) fn word_term(key: &SubmissionKey, word: &str) -> Term {
-    short(key.fingerprint("attestry/search-word/v1", word))
-}
-
-pub(super) fn pair_term(key: &SubmissionKey, pair: u64) -> Term {
-    short(key.fingerprint("attestry/search-pair/v1", &pair.to_string()))
-}
-
-/// The terms of the words and the phrases of an answer or a file name.
-pub(super) fn text_terms(key: &SubmissionKey, text: &str) -> Vec<Term> {
-    let pairs = pairs(text).into_iter().map(|pair| pair_term(key, pair));
-    words(text).iter().map(|word| word_term(key, word)).chain(pairs).collect()
-}
-
-pub(super) fn file_term(key: &SubmissionKey, file: &Hash) -> Term {
-    short(key.fingerprint("attestry/search-file/v1", &file.to_hex()))
-}
-
-/// Half of a fingerprint is more than enough to tell terms apart, and halves the table.
-pub(crate) fn short(fingerprint: Hash) -> Term {
-    let mut term = Term::default();
-    term.copy_from_slice(&fingerprint.0[..16]);
-    term
 }

@@ -7,6 +7,7 @@ pub mod beforehand;
 #[doc(hidden)]
 pub mod browser_module;
 mod copies;
+pub(crate) mod damaged;
 #[doc(hidden)]
 pub mod decisions;
 pub(crate) mod draft_content;
@@ -42,7 +43,9 @@ mod similar;
 pub mod sketch;
 #[doc(hidden)]
 pub mod task;
+pub(crate) mod terms;
 pub(crate) mod texts;
+pub(crate) mod turns;
 mod unscanned;
 mod versions;
 pub(crate) mod words;

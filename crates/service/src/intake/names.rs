@@ -22,7 +22,7 @@ use attestry_worker::{Lane, Model};
 use serde::Serialize;
 use uuid::Uuid;
 
-use super::{IntakeService, beforehand::Turn, reader::attempted};
+use super::{IntakeService, reader::attempted, turns::Turn};
 use crate::ServiceError;
 
 /// The model's time in a pre-submission scan.

@@ -150,7 +150,7 @@ impl IntakeService {
             };
             *newest = tokio::task::spawn_blocking(update)
                 .await
-                .map_err(|error| super::scan::malformed(&error))?;
+                .map_err(|error| super::reader::malformed(&error))?;
         }
         Ok(Arc::clone(&newest))
     }

@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 use super::{
     IntakeService,
-    scan::malformed,
+    reader::malformed,
     texts::{FILE_BYTES_MAX, ListedFile},
 };
 use crate::{

@@ -18,7 +18,9 @@ use uuid::Uuid;
 
 use super::{
     IntakeService,
-    index::{TERMS, short, skip_damaged, text_terms},
+    damaged::skip_damaged,
+    phrases::text_terms,
+    terms::{TERMS, short},
 };
 use crate::ServiceError;
 

@@ -9,9 +9,9 @@ use uuid::Uuid;
 
 use super::{
     IntakeService,
-    index::{TERMS, file_term, pair_term, word_term},
     party_index::Fact,
     phrases::PhraseKey,
+    terms::{TERMS, file_term, pair_term, word_term},
 };
 use crate::ServiceError;
 

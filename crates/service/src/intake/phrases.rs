@@ -1,12 +1,14 @@
 //! A text has a phrase if it has each pair of adjacent words of that phrase. A file has too many pairs for a row each, so the
 //! index keeps one Bloom filter for each submission. Like the terms, it says nothing without the key.
 
+use attestry_store::legal::search::Term;
 use attestry_vault::SubmissionKey;
 use siphasher::sip::SipHasher24;
 
 use super::{
     sketch::{fnv, mix},
-    words::each_token,
+    terms::{pair_term, word_term},
+    words::{each_token, words},
 };
 
 /// Distinct pairs of one submission.
@@ -46,7 +48,7 @@ pub(super) struct PhraseKey(SipHasher24);
 
 impl PhraseKey {
     pub(super) fn of(key: &SubmissionKey) -> Self {
-        Self(SipHasher24::new_with_key(&super::index::short(
+        Self(SipHasher24::new_with_key(&super::terms::short(
             key.fingerprint("attestry/search-phrase/v1", ""),
         )))
     }
@@ -76,6 +78,12 @@ impl PhraseKey {
                 .flat_map(|pair| self.bits(*pair, filter.len()))
                 .all(|(byte, mask)| filter[byte] & mask != 0)
     }
+}
+
+/// The terms of the words and the phrases of an answer or a file name.
+pub(super) fn text_terms(key: &SubmissionKey, text: &str) -> Vec<Term> {
+    let pairs = pairs(text).into_iter().map(|pair| pair_term(key, pair));
+    words(text).iter().map(|word| word_term(key, word)).chain(pairs).collect()
 }
 
 #[cfg(test)]

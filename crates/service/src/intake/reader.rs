@@ -11,7 +11,7 @@ use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use super::{IntakeService, index::short, scan::malformed};
+use super::{IntakeService, terms::short};
 use crate::{ServiceError, kernel::policies::Policies};
 
 /// A file is not tried again after this many runs of the service have ended while it was being read.
@@ -143,6 +143,10 @@ pub(crate) fn required<T>(result: Result<T, Error>) -> Result<T, ServiceError> {
         what: "file",
         reason: format!("it could not be read, because {failure}; try a smaller or simpler one"),
     })
+}
+
+pub(crate) fn malformed(error: &dyn std::fmt::Display) -> ServiceError {
+    ServiceError::Malformed { what: "scan", reason: error.to_string() }
 }
 
 impl IntakeService {

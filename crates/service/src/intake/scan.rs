@@ -29,7 +29,7 @@ use futures_util::stream;
 use serde::Deserialize;
 use uuid::Uuid;
 
-use super::{IntakeService, scan_files::Contents, unscanned::PAGE};
+use super::{IntakeService, reader::malformed, scan_files::Contents, unscanned::PAGE};
 use crate::{
     ServiceError, boxed,
     kernel::{genesis::timestamp, statements::StatementsAbout},
@@ -338,8 +338,4 @@ fn residual_risk(
         _ if !blocking.is_empty() => ResidualRisk::Low,
         _ => ResidualRisk::NoneKnown,
     }
-}
-
-pub(crate) fn malformed(error: &dyn std::fmt::Display) -> ServiceError {
-    ServiceError::Malformed { what: "scan", reason: error.to_string() }
 }

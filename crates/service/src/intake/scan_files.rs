@@ -12,8 +12,7 @@ use uuid::Uuid;
 use super::{
     IntakeService,
     parties::PartySearch,
-    reader::{Attempted, Reader, at_once, attempted},
-    scan::malformed,
+    reader::{Attempted, Reader, at_once, attempted, malformed},
 };
 use crate::ServiceError;
 

@@ -26,7 +26,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::{IntakeService, beforehand::Turn, index::TERMS, reader::attempted};
+use super::{IntakeService, reader::attempted, terms::TERMS, turns::Turn};
 use crate::{
     Service, ServiceError,
     kernel::{authorize::Action, quotas::Holder, sync::Mutex},

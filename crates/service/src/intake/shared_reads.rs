@@ -13,9 +13,9 @@ use uuid::Uuid;
 
 use super::{
     IntakeService,
-    reader::{Attempted, Reader},
-    scan::malformed,
-    texts::{FileText, TEXT_BYTES_MAX},
+    reader::{Attempted, Reader, malformed},
+    sketch::TEXT_BYTES_MAX,
+    texts::FileText,
 };
 use crate::{ServiceError, kernel::sync::Mutex};
 

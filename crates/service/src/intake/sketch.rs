@@ -6,7 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use attestry_scrub::Scanner;
 use attestry_store::legal::search::{INDEXED_MARKS, POSITION_BITS};
 
-use super::{example::Example, texts::TEXT_BYTES_MAX, words::each_word};
+use super::{example::Example, words::each_word};
+
+/// Text of one file that is read.
+pub(crate) const TEXT_BYTES_MAX: usize = 16 << 20;
 
 /// Marks that the index keeps of a file.
 pub(super) const STORED: usize = 120;

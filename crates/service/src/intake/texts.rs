@@ -12,20 +12,17 @@ use uuid::Uuid;
 
 use super::{
     IntakeService,
-    index::{TERMS, word_term},
     phrases::{PAIRS_MAX, Pairing, PhraseKey},
-    reader::{Reader, required},
-    scan::malformed,
+    reader::{Reader, malformed, required},
     similar::{keyed, keyed_short},
-    sketch::Sketch,
+    sketch::{Sketch, TEXT_BYTES_MAX},
+    terms::{TERMS, word_term},
     words::{each_token, initialisms, is_word},
 };
 use crate::{ServiceError, boxed};
 
 /// A larger file is not read.
 pub(crate) const FILE_BYTES_MAX: u64 = 64 << 20;
-/// Text of one file that is read.
-pub(crate) const TEXT_BYTES_MAX: usize = 16 << 20;
 /// Distinct words of one submission.
 pub(super) const WORDS_MAX: usize = 500_000;
 

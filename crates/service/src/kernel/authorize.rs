@@ -13,10 +13,12 @@ use attestry_proof::{hash::Hash, key::Thumbprint};
 use attestry_store::ledger::{KeyRecord, SubmissionRecord};
 use uuid::{Uuid, fmt::Hyphenated};
 
+pub use super::refusal::Refusal;
 use super::{
     Kernel,
     explain::Explained,
-    restrictions::{Restriction, without_staff_roles},
+    refusal::{NEAREST_RULES, Restriction},
+    restrictions::without_staff_roles,
 };
 use crate::ServiceError;
 
@@ -34,45 +36,6 @@ pub enum Thing<'a> {
     /// A submission that the caller begins, or goes on with: the transaction that writes holds the
     /// caller to it.
     OwnSubmission(Uuid),
-}
-
-/// Why something was refused, for whoever asked.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Refusal {
-    /// What was asked.
-    pub action: Action,
-    /// Digest of the bundle that it was decided by.
-    pub bundle: Hash,
-    /// Names of the rules that decided.
-    pub rules: Vec<String>,
-    /// What they say, and where nothing allowed it, what would have.
-    pub says: String,
-}
-
-/// Introduces the rules that came closest, if none allowed a request.
-const NEAREST_RULES: &str = "no rule allows it in this case; relevant rules: ";
-
-impl Refusal {
-    /// What the rules say, without our introduction.
-    pub(crate) fn rule_text(&self) -> &str {
-        self.says.strip_prefix(NEAREST_RULES).unwrap_or(&self.says)
-    }
-
-    /// Whether a quota refused, and not a policy.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn is_over_quota(&self) -> bool {
-        self.rules == [super::quotas::RATE_RULE] || self.rules == [super::quotas::STORAGE_RULE]
-    }
-}
-
-impl std::fmt::Display for Refusal {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        if self.is_over_quota() || Restriction::behind(self).is_some() {
-            return f.write_str(&self.says);
-        }
-        write!(f, "{} is not allowed ({}): {}", self.action, self.rules.join(", "), self.says)
-    }
 }
 
 impl Kernel {
@@ -117,24 +80,7 @@ impl Kernel {
         Err(ServiceError::Forbidden(Box::new(Refusal { action, bundle, rules, says })))
     }
 
-    /// The decision, what each rule about the action says, and the facts that they saw.
-    pub(super) fn explain_access(
-        &self,
-        caller: Option<&KeyRecord>,
-        action: Action,
-        thing: Thing<'_>,
-        second: Option<&KeyRecord>,
-    ) -> Explained {
-        let policies = self.policies();
-        let policy = policies.digest();
-        self.ask(caller, action, thing, second, |request| Explained {
-            policy,
-            explanation: policies.engine().explain(request),
-            situation: request.into(),
-        })
-    }
-
-    fn ask<T>(
+    pub(super) fn ask<T>(
         &self,
         caller: Option<&KeyRecord>,
         action: Action,
@@ -203,7 +149,7 @@ fn member<'a>(key: &'a KeyRecord, text: &'a mut [u8; Hyphenated::LENGTH]) -> Mem
 }
 
 /// The key's roles in the words of the rules. A word they do not know gives nothing.
-fn roles(key: &KeyRecord) -> RoleSet {
+pub(crate) fn roles(key: &KeyRecord) -> RoleSet {
     key.roles.as_slice().iter().filter_map(|role| words::Role::parse(role.as_str())).collect()
 }
 

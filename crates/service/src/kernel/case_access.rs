@@ -16,6 +16,9 @@ use super::{
 };
 use crate::ServiceError;
 
+/// The program whose administrators run the service and open the others.
+pub const OPERATIONS: &str = "operations";
+
 impl Kernel {
     pub(crate) fn handles_cases_of(&self, key: &KeyRecord, program: &str) -> bool {
         self.authorize(Some(key), Action::HandleCases, Thing::Program(program)).is_ok()
@@ -108,6 +111,3 @@ impl Kernel {
 
 /// Whose key the fingerprints are made with: that of an id nobody has.
 pub(crate) const NOTICES: Uuid = own_id(*b"attestry-notices");
-
-/// The program whose officers handle what belongs to no other.
-pub(crate) const OPERATIONS: &str = "operations";

@@ -56,6 +56,23 @@ pub struct Explained {
 }
 
 impl Kernel {
+    /// The decision, what each rule about the action says, and the facts that they saw.
+    fn explain_access(
+        &self,
+        caller: Option<&KeyRecord>,
+        action: Action,
+        thing: Thing<'_>,
+        second: Option<&KeyRecord>,
+    ) -> Explained {
+        let policies = self.policies();
+        let policy = policies.digest();
+        self.ask(caller, action, thing, second, |request| Explained {
+            policy,
+            explanation: policies.engine().explain(request),
+            situation: request.into(),
+        })
+    }
+
     /// Decides as if it were asked, and says why. Caller, key and thing must be of programs whose
     /// decisions the caller may ask about.
     ///

@@ -1,6 +1,7 @@
 //! The first batch of a log: `genesis`, which names the log and its keys, and `policy`, which names
 //! the rules it decides by. The service signs both itself.
 
+use attestry_drafting::scan_rules::PolicyFileBytes;
 use attestry_platform::keys::LogSigners;
 use attestry_policy::{
     bundle::{BundleError, bundle_digest},
@@ -22,7 +23,7 @@ use attestry_proof::{
 use attestry_store::ledger::{Candidate, Effect, Precondition};
 use chrono::{DateTime, Utc};
 
-use super::{policies::PolicyFileBytes, state::state};
+use super::state::state;
 use crate::ServiceError;
 
 /// Digest of a policy bundle.

@@ -26,6 +26,7 @@ pub mod policies;
 pub mod quotas;
 pub mod read;
 pub(crate) mod records;
+pub(crate) mod refusal;
 #[doc(hidden)]
 pub mod restrictions;
 pub(crate) mod safeguards;

@@ -9,10 +9,7 @@ use serde::{Deserialize, de::DeserializeOwned};
 use unicode_normalization::UnicodeNormalization as _;
 use uuid::Uuid;
 
-use super::{
-    Kernel,
-    authorize::{Action, Refusal},
-};
+use super::{Kernel, authorize::Action, refusal::Refusal};
 use crate::ServiceError;
 
 /// The form in which addresses are compared: lower case, without a subaddress (RFC 5233), and with Gmail's dots and

@@ -15,17 +15,9 @@ use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
 };
 
-use super::{
-    Kernel,
-    authorize::{Action, Refusal},
-    limiter::WAIT_MAX,
-};
+pub use super::refusal::{RATE_RULE, STORAGE_RULE};
+use super::{Kernel, authorize::Action, limiter::WAIT_MAX, refusal::Refusal};
 use crate::ServiceError;
-
-/// The name under which too many requests or drafts are refused, in place of a policy's rule.
-pub const RATE_RULE: &str = "quota-requests";
-/// The same for too many stored bytes.
-pub const STORAGE_RULE: &str = "quota-storage";
 
 /// Unsigned submissions that one key may have, unless the operator sets another quota.
 pub(crate) const DRAFTS_DEFAULT: u32 = 64;

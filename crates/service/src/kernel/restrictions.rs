@@ -9,6 +9,7 @@ use std::{
     sync::Arc,
 };
 
+use attestry_policy::access::Action;
 use attestry_proof::{
     key::Thumbprint,
     record::AccessChange,
@@ -16,46 +17,9 @@ use attestry_proof::{
 };
 use attestry_store::ledger::{KeyRecord, Role, Roles};
 
-use super::{
-    Kernel,
-    authorize::{Action, Refusal},
-    sync::Mutex,
-};
+pub use super::refusal::Restriction;
+use super::{Kernel, refusal::Refusal, sync::Mutex};
 use crate::{ServiceError, boxed};
-
-/// Why a valid key cannot use its roles.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Restriction {
-    Suspended,
-    SignInOverdue,
-}
-
-impl Restriction {
-    /// The name of the rule in a refusal, and of its problem type.
-    #[must_use]
-    pub const fn rule(self) -> &'static str {
-        match self {
-            Self::Suspended => "key-suspended",
-            Self::SignInOverdue => "sign-in-required",
-        }
-    }
-
-    pub(crate) fn behind(refusal: &Refusal) -> Option<Self> {
-        [Self::Suspended, Self::SignInOverdue].into_iter().find(|it| refusal.rules == [it.rule()])
-    }
-
-    /// Whether it bars an action that needs no staff role. Withdrawals, recalls and answers to legal holds are never barred.
-    pub(super) const fn bars(self, action: Action) -> bool {
-        match action {
-            // The new key would escape a suspension, and would inherit only the remaining roles.
-            Action::RotateKey => true,
-            Action::Attest | Action::Upload | Action::RecordManifest | Action::DownloadRelease => {
-                matches!(self, Self::Suspended)
-            }
-            _ => false,
-        }
-    }
-}
 
 /// Whether a role gives power over other people's work. A restricted key loses these roles.
 pub(crate) const fn is_staff_role(role: Role) -> bool {

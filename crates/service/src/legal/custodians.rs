@@ -23,15 +23,16 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
+pub use super::custodian_status::{CustodianTold, Reached};
 use super::{
     LegalService,
     holds::{HoldTold, keywords_of},
 };
 use crate::{
     ServiceError, boxed,
-    identity::enroll::OPERATIONS,
     kernel::{
         authorize::{Action, Thing},
+        case_access::OPERATIONS,
         judgement::Judgement,
         setback,
     },
@@ -47,89 +48,6 @@ const MESSAGES_MAX: u32 = 10_000;
 const DAY_S: i64 = 24 * 3_600;
 /// What a mail program shows apart from what stands around it.
 const INDENT: &str = "    ";
-
-/// How far somebody whom a hold names was reached.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reached {
-    /// Nobody wrote to them: no address is known.
-    NoAddress,
-    /// Nobody wrote to them: the policies have no letter for it.
-    NoLetter,
-    /// A letter waits for a server that takes it.
-    Waiting,
-    /// No server took any letter.
-    NotDelivered,
-    /// A server took a letter.
-    Told,
-    /// They did not answer, and are not reminded any more.
-    Unanswered,
-    /// They say that they keep what they have.
-    Acknowledged,
-}
-
-impl Reached {
-    /// The word for it.
-    #[must_use]
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::NoAddress => "no-address",
-            Self::NoLetter => "no-letter",
-            Self::Waiting => "waiting",
-            Self::NotDelivered => "not-delivered",
-            Self::Told => "told",
-            Self::Unanswered => "unanswered",
-            Self::Acknowledged => "acknowledged",
-        }
-    }
-}
-
-/// Somebody whom a hold names.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CustodianTold {
-    /// Their key.
-    pub key: Thumbprint,
-    /// How far they were reached.
-    pub reached: Reached,
-    /// When a server took the first letter to them, Unix seconds.
-    pub told_at: Option<i64>,
-    /// How many reminders a server took.
-    pub reminded: u32,
-    /// When they are reminded next, Unix seconds.
-    pub next_reminder: Option<i64>,
-    /// When the reminders ended without an answer, Unix seconds.
-    pub unanswered_at: Option<i64>,
-    /// The statement by which they acknowledged, and when, Unix seconds.
-    pub acknowledged: Option<(LeafIndex, i64)>,
-}
-
-impl CustodianTold {
-    fn of(record: &CustodianRecord, messages: &HashMap<Uuid, MessageRecord>) -> Self {
-        let letters: Vec<&MessageRecord> =
-            record.letters.iter().filter_map(|id| messages.get(id)).collect();
-        let in_state = |state| letters.iter().filter(move |letter| letter.state == state);
-        let told_at = in_state(MessageState::Sent).filter_map(|letter| letter.settled_at).min();
-        let reminder = Occasion::HoldReminder.as_str();
-        let reminded = in_state(MessageState::Sent).filter(|it| it.occasion == reminder).count();
-        let reached = match told_at {
-            _ if record.acknowledged.is_some() => Reached::Acknowledged,
-            Some(_) if record.unanswered_at.is_some() => Reached::Unanswered,
-            Some(_) => Reached::Told,
-            None if in_state(MessageState::Due).next().is_some() => Reached::Waiting,
-            None if !letters.is_empty() => Reached::NotDelivered,
-            None if record.address_known => Reached::NoLetter,
-            None => Reached::NoAddress,
-        };
-        Self {
-            key: record.holder,
-            reached,
-            told_at,
-            reminded: u32::try_from(reminded).unwrap_or(u32::MAX),
-            next_reminder: record.next_reminder,
-            unanswered_at: record.unanswered_at,
-            acknowledged: record.acknowledged,
-        }
-    }
-}
 
 impl LegalService {
     /// Whom a hold names: those in its list, and the contractor whose work it covers. Each has a key

@@ -32,12 +32,16 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::{LegalService, persons::ordered_with};
+use super::LegalService;
 use crate::{
     ServiceError, boxed,
     clearance::status::left_for_later,
-    kernel::own_ids::REFUSED_FILES,
-    kernel::{genesis::timestamp, own_ids::is_own_id, safeguards::Safeguard, setback},
+    kernel::{
+        genesis::timestamp,
+        own_ids::{REFUSED_FILES, is_own_id},
+        safeguards::Safeguard,
+        setback,
+    },
     upgrade,
 };
 
@@ -69,6 +73,18 @@ pub(crate) struct Decision {
     pub decision: Hash,
     /// Leaf hash of the other officer's agreement.
     pub approval: Hash,
+}
+
+/// What else the journal names under the orders about these persons.
+pub(crate) fn ordered_with(
+    journal: &[JournalRecord],
+    persons: &[Uuid],
+) -> Vec<ConcernedSubmission> {
+    let is_person = |record: &&JournalRecord| persons.contains(&record.submission);
+    // By leaf hash: after a restore, a lost order and a new one can have the same position.
+    let orders: HashSet<Hash> = journal.iter().filter(is_person).map(|it| it.leaf).collect();
+    let others = journal.iter().filter(|it| orders.contains(&it.leaf) && !is_person(it));
+    others.map(|it| ConcernedSubmission { submission: it.submission, files: None }).collect()
 }
 
 impl LegalService {

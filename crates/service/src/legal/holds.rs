@@ -23,18 +23,19 @@ use uuid::Uuid;
 use super::{
     LegalService,
     cases::ids_in,
-    custodians::CustodianTold,
+    custodian_status::CustodianTold,
     search::{Found, LookedFor, alternatives, require_words},
 };
 use crate::{
     Rejection, ServiceError, boxed,
-    identity::enroll::OPERATIONS,
     kernel::{
         access::Stated,
-        authorize::{Action, Refusal, Thing},
+        authorize::{Action, Thing},
+        case_access::OPERATIONS,
         judgement::Judgement,
         own_ids::require_own_id,
         read::no_submission,
+        refusal::Refusal,
     },
     releases::no_release,
 };

@@ -1,6 +1,7 @@
 //! Takedown cases, legal holds, retention, search and erasure.
 
 pub mod cases;
+pub(crate) mod custodian_status;
 pub mod custodians;
 mod drafts;
 pub mod erase;

@@ -25,8 +25,7 @@ use attestry_proof::payload::governance::ApprovedAct;
 use crate::{
     ServiceError, boxed,
     clearance::status::left_for_later,
-    identity::approvals::Requester,
-    identity::fingerprint::ADDRESS_BOOK,
+    identity::{approvals::Requester, fingerprint::ADDRESS_BOOK},
     kernel::{
         authorize::{Action, Thing},
         own_ids::is_own_id,
@@ -278,18 +277,6 @@ impl LegalService {
         keys.iter().for_each(|key| self.kernel.forget_key(key.key.thumbprint()));
         Ok(())
     }
-}
-
-/// What else the journal names under the orders about these persons.
-pub(crate) fn ordered_with(
-    journal: &[JournalRecord],
-    persons: &[Uuid],
-) -> Vec<ConcernedSubmission> {
-    let is_person = |record: &&JournalRecord| persons.contains(&record.submission);
-    // By leaf hash: after a restore, a lost order and a new one can have the same position.
-    let orders: HashSet<Hash> = journal.iter().filter(is_person).map(|it| it.leaf).collect();
-    let others = journal.iter().filter(|it| orders.contains(&it.leaf) && !is_person(it));
-    others.map(|it| ConcernedSubmission { submission: it.submission, files: None }).collect()
 }
 
 impl LegalService {

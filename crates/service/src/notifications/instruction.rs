@@ -5,12 +5,12 @@
 
 use std::collections::HashSet;
 
-use attestry_store::sets::try_in_sets;
+use attestry_store::{releases::ReleaseRecord, sets::try_in_sets};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use uuid::Uuid;
 
-use super::{NotificationsService, notices::Copies};
+use super::NotificationsService;
 use crate::ServiceError;
 
 /// Why a notice waits while all of it is outdated. Operators read this, so it does not mention a legal hold.
@@ -66,6 +66,9 @@ impl Outdated {
         event.to_string()
     }
 }
+
+/// A release, and the submissions in it that a notice is about.
+pub(crate) type Copies<'a> = (&'a ReleaseRecord, &'a [Uuid]);
 
 impl NotificationsService {
     /// What to leave out of a notice; `None` if that is everything, so that the notice has to wait.

@@ -10,11 +10,11 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::{NotificationsService, outbox::Recipient};
+use super::{
+    NotificationsService,
+    outbox::{Recipient, SITE},
+};
 use crate::ServiceError;
-
-/// Stands for the service's URL in a queued e-mail. Jobs can queue e-mail before the URL is known.
-pub(super) const SITE: &str = "\u{1}site\u{1}";
 
 /// A link to a page, for the body of an e-mail.
 pub(crate) fn link(path: &str) -> String {

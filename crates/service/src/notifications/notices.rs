@@ -7,7 +7,12 @@ use attestry_proof::key::Thumbprint;
 use attestry_store::{notifications::outbox::NewMessage, releases::ReleaseRecord};
 use uuid::Uuid;
 
-use super::{NotificationsService, instruction::Act, members::link_in, outbox::Recipient};
+use super::{
+    NotificationsService,
+    instruction::{Act, Copies},
+    members::link_in,
+    outbox::Recipient,
+};
 use crate::ServiceError;
 
 impl NotificationsService {
@@ -43,9 +48,6 @@ impl NotificationsService {
 
 /// The same in a letter.
 const NAMED_IN_LETTER: usize = 50;
-
-/// A release, and the submissions in it that a notice is about.
-pub(crate) type Copies<'a> = (&'a ReleaseRecord, &'a [Uuid]);
 
 /// The page of a release, which lists its suspensions and recalls.
 pub(crate) fn release_link(release: &ReleaseRecord) -> String {

@@ -22,9 +22,11 @@ use uuid::Uuid;
 use super::{
     NotificationsService,
     instruction::{Instruction, PAUSED},
-    members::SITE,
 };
-use crate::{ServiceError, boxed, identity::members::PersonProfile};
+use crate::{ServiceError, boxed, identity::profile::PersonProfile};
+
+/// Stands for the service's URL in a queued e-mail. Jobs can queue e-mail before the URL is known.
+pub(super) const SITE: &str = "\u{1}site\u{1}";
 
 /// Messages of one round.
 const PAGE: u32 = 20;

@@ -20,8 +20,7 @@ use uuid::Uuid;
 
 use super::{
     NotificationsService,
-    instruction::{Act, Instruction, PAUSED},
-    notices::Copies,
+    instruction::{Act, Copies, Instruction, PAUSED},
     outbox::{GIVE_UP_AFTER_S, noted, open_beside, register_counters, wait},
 };
 use crate::{

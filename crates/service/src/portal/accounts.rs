@@ -21,7 +21,10 @@ use super::PortalService;
 use crate::{
     ServiceError, boxed,
     identity::{approvals::unchanged, enroll::program_name},
-    kernel::authorize::{Action, Refusal, Thing},
+    kernel::{
+        authorize::{Action, Thing},
+        refusal::Refusal,
+    },
     notifications::webhooks::webhook_url,
 };
 

@@ -14,11 +14,11 @@ use uuid::Uuid;
 use super::{PortalService, Scope};
 use crate::{
     ServiceError, boxed,
-    identity::{enroll::Invited, members::PersonProfile},
+    identity::{enroll::Invited, profile::PersonProfile},
     kernel::{
         Kernel,
         authorize::{Action, Thing},
-        quotas::RATE_RULE,
+        refusal::RATE_RULE,
     },
 };
 

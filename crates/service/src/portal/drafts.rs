@@ -24,7 +24,7 @@ use crate::{
         access::Stated,
         authorize::{Action, Thing},
         own_ids::{is_own_id, own_id},
-        quotas::RATE_RULE,
+        refusal::RATE_RULE,
     },
     notifications::outbox::open_beside,
 };

@@ -7,4 +7,4 @@ use attestry_vault::FileStream;
 use uuid::Uuid;
 
 use super::{Actor, Credentials, Draft, Event, NewDraft, Onboarding, Put};
-use crate::{Service, ServiceError, identity::members::PersonProfile, kernel::access::Stated};
+use crate::{Service, ServiceError, identity::profile::PersonProfile, kernel::access::Stated};

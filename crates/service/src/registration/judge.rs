@@ -408,7 +408,7 @@ impl RegistrationService {
             Err(ServiceError::ReviewOutdated { .. })
                 if record.lifecycle().is_suspended_by_hold() =>
             {
-                return Err(ServiceError::Forbidden(Box::new(crate::kernel::authorize::Refusal {
+                return Err(ServiceError::Forbidden(Box::new(crate::kernel::refusal::Refusal {
                     action,
                     bundle: self.kernel.policies().digest(),
                     rules: vec!["review-paused".to_owned()],

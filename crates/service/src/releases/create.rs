@@ -12,7 +12,7 @@ use attestry_proof::{
         text::{Line, Name},
         withdrawal::Purpose,
     },
-    release::MemberList,
+    release::{Member, MemberList},
     size::TreeSize,
 };
 use attestry_store::{
@@ -20,7 +20,7 @@ use attestry_store::{
     releases::{MemberRecord, ReleaseDraft},
 };
 
-use super::{MEMBERS_PER_PAGE, ReleaseTold, ReleasesService, Selection, preview::Fingerprint};
+use super::{MEMBERS_PER_PAGE, ReleaseTold, ReleasesService, Selection};
 use crate::{
     ServiceError, boxed,
     kernel::{
@@ -61,6 +61,22 @@ pub(super) struct Named {
     selection: Option<Selection>,
     /// The fingerprint that the members must have.
     previewed: Option<Hash>,
+}
+
+/// Identifies a set of members, in whatever order they are added. It detects changes, and proves nothing.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Fingerprint([u8; 32]);
+
+impl Fingerprint {
+    pub(super) fn add(&mut self, member: &Member) {
+        self.0.iter_mut().zip(member.leaf().0).for_each(|(byte, other)| *byte ^= other);
+    }
+
+    /// Its value.
+    #[must_use]
+    pub fn hash(&self) -> Hash {
+        Hash::of(&self.0)
+    }
 }
 
 impl ReleasesService {

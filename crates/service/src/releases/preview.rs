@@ -9,6 +9,7 @@ use attestry_proof::{hash::Hash, payload::withdrawal::Purpose, release::Member};
 use attestry_store::ledger::{KeyRecord, SubmissionRecord};
 use uuid::Uuid;
 
+pub use super::create::Fingerprint;
 use super::{NewRelease, ReleasesService, contents::Occupation, create::Named};
 use crate::{
     ServiceError, boxed,
@@ -61,22 +62,6 @@ impl Counts {
     #[must_use]
     pub fn left_out(&self) -> u64 {
         self.excluded.values().sum()
-    }
-}
-
-/// Identifies a set of members, in whatever order they are added. It detects changes, and proves nothing.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Fingerprint([u8; 32]);
-
-impl Fingerprint {
-    pub(super) fn add(&mut self, member: &Member) {
-        self.0.iter_mut().zip(member.leaf().0).for_each(|(byte, other)| *byte ^= other);
-    }
-
-    /// Its value.
-    #[must_use]
-    pub fn hash(&self) -> Hash {
-        Hash::of(&self.0)
     }
 }
 

@@ -11,12 +11,10 @@ use attestry_store::transparency::cosignatures::CosignatureRecord;
 
 use super::{
     TransparencyService,
-    witnesses::{CHECKPOINTS_COMPARED, with_lines},
+    witnesses::{CHECKPOINTS_COMPARED, RENEW_AFTER_S, with_lines},
 };
 use crate::{ServiceError, boxed};
 
-/// Seconds after which a witness is asked to cosign an unchanged checkpoint again.
-pub(super) const RENEW_AFTER_S: i64 = 300;
 /// Seconds for which a cosignature counts as recent: one renewal may fail.
 const RECENT_S: i64 = 3 * RENEW_AFTER_S;
 /// Seconds for which other nodes can read a renewal.

@@ -16,8 +16,11 @@ use attestry_proof::{
 };
 use attestry_store::transparency::cosignatures::{ConflictRecord, CosignatureRecord};
 
-use super::{TransparencyService, timestamps::Attempts, witnessed::RENEW_AFTER_S};
+use super::{TransparencyService, timestamps::Attempts};
 use crate::{ServiceError, boxed, kernel::setback};
+
+/// Seconds after which a witness is asked to cosign an unchanged checkpoint again.
+pub(super) const RENEW_AFTER_S: i64 = 300;
 
 /// Intervals that an entry may wait for a cosignature before the witness is late.
 const INTERVALS_MAX: i64 = 3;

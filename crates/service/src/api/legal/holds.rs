@@ -6,7 +6,7 @@ use attestry_api::{
 };
 use attestry_proof::payload::hold::HoldScope;
 
-use crate::legal::{custodians::CustodianTold, holds::HoldTold, inventory::Listing};
+use crate::legal::{custodian_status::CustodianTold, holds::HoldTold, inventory::Listing};
 
 impl From<&CustodianTold> for CustodianInfo {
     fn from(told: &CustodianTold) -> Self {

@@ -28,7 +28,8 @@ use crate::{
     audit::AuditService,
     intake::{
         reader::{Reader, attempted},
-        texts::{FILE_BYTES_MAX, TEXT_BYTES_MAX},
+        sketch::TEXT_BYTES_MAX,
+        texts::FILE_BYTES_MAX,
     },
 };
 

@@ -15,13 +15,12 @@ use attestry_store::{
 use unicode_normalization::UnicodeNormalization as _;
 use uuid::Uuid;
 
-use super::claimant::{Answer, FollowedCase};
+pub use super::claimant::ATTACHED_MAX;
+use super::claimant::{Answer, FollowedCase, attached, may_attach};
 use crate::{ServiceError, boxed, legal::LegalService};
 
 /// Most bytes of one file.
 pub const ATTACHED_BYTES_MAX: usize = 10 << 20;
-/// Most files by one case link.
-pub const ATTACHED_MAX: usize = 10;
 /// Most letters of the name of a file.
 const NAME_CHARS_MAX: usize = 100;
 
@@ -147,16 +146,6 @@ impl LegalService {
         }
         Err(ServiceError::NotFound { what: "file", id: sha256.to_hex() })
     }
-}
-
-/// How many files came.
-pub(super) fn attached(said: &[AnswerRecord]) -> usize {
-    said.iter().filter(|it| it.says == AnswerSays::FileSent).count()
-}
-
-/// Whether one more can be sent.
-pub(super) fn may_attach(state: CaseState, said: &[AnswerRecord]) -> bool {
-    state != CaseState::Closed && attached(said) < ATTACHED_MAX
 }
 
 fn require_room(record: &CaseRecord, said: &[AnswerRecord]) -> Result<(), ServiceError> {

@@ -24,7 +24,6 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::{
-    attach::{attached, may_attach},
     counter::CounterTold,
     extend::ExtensionTold,
     notice::{Notice, lent, link_digest, problem_in, problem_in_files},
@@ -92,6 +91,19 @@ pub struct FollowedCase {
     pub counter_notices: Vec<CounterTold>,
     /// The case that this one repeats.
     pub same_as: Option<Uuid>,
+}
+
+/// Most files by one case link.
+pub const ATTACHED_MAX: usize = 10;
+
+/// How many files came.
+pub(super) fn attached(said: &[AnswerRecord]) -> usize {
+    said.iter().filter(|it| it.says == AnswerSays::FileSent).count()
+}
+
+/// Whether one more can be sent.
+pub(super) fn may_attach(state: CaseState, said: &[AnswerRecord]) -> bool {
+    state != CaseState::Closed && attached(said) < ATTACHED_MAX
 }
 
 impl LegalService {

@@ -19,7 +19,7 @@ use uuid::Uuid;
 use super::{CaseTold, ids_in, rules_of, state_of};
 use crate::{
     ServiceError, boxed,
-    intake::{index::TERMS, party_index::Fact},
+    intake::{party_index::Fact, terms::TERMS},
     kernel::{access::Stated, authorize::Action},
     legal::{LegalService, holds::HoldTold},
 };

@@ -46,7 +46,7 @@ mod withdrawal;
 mod years;
 
 pub use self::{
-    attach::{ATTACHED_BYTES_MAX, ATTACHED_MAX, AttachedFile},
+    attach::{ATTACHED_BYTES_MAX, AttachedFile},
     claimant::{ANSWERS_MAX, Answer, FollowedCase, Question},
     counter::{COUNTER_NOTICES_MAX, CounterTold},
     extend::ExtensionTold,
@@ -75,6 +75,7 @@ pub(crate) use self::{
 use attestry_policy::takedown::{Rules, State};
 use attestry_proof::payload::case::CaseState;
 
+pub use self::claimant::ATTACHED_MAX;
 use crate::{ServiceError, kernel::policies::Policies};
 
 /// Concerned submissions read at once.

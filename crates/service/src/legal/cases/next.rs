@@ -6,8 +6,8 @@ use attestry_store::{ledger::KeyRecord, legal::CaseRecord};
 use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
-use super::{rules_of, said::StepTold, state_of, step::roles, unruled};
-use crate::{ServiceError, boxed, legal::LegalService};
+use super::{rules_of, said::StepTold, state_of, unruled};
+use crate::{ServiceError, boxed, kernel::authorize::roles, legal::LegalService};
 
 /// Steps that decide nothing, in the order in which a case takes them.
 const ROUTINE: [CaseState; 3] = [CaseState::Triaged, CaseState::Quarantined, CaseState::Reviewing];

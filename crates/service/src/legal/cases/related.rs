@@ -158,7 +158,7 @@ impl LegalService {
             }
         }
         if is_own {
-            return Err(ServiceError::Forbidden(Box::new(crate::kernel::authorize::Refusal {
+            return Err(ServiceError::Forbidden(Box::new(crate::kernel::refusal::Refusal {
                 action: Action::HandleCases,
                 bundle: self.kernel.policies().digest(),
                 rules: vec!["lift-by-another-person".to_owned()],

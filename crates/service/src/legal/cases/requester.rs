@@ -18,7 +18,7 @@ use attestry_store::legal::{CaseRecord, ConcernedSubmission};
 use uuid::Uuid;
 
 use super::{marks::normal, rules_of};
-use crate::{ServiceError, boxed, identity::members::PersonProfile, legal::LegalService};
+use crate::{ServiceError, boxed, identity::profile::PersonProfile, legal::LegalService};
 
 /// Public class of the grounds on which people ask for their data to be erased.
 const PERSONAL_DATA: &str = "personal-data";

@@ -22,7 +22,11 @@ use chrono::{DateTime, Utc};
 use uuid::{Uuid, fmt::Hyphenated};
 
 use super::{CONCERNED_PAGE, NextStep, Obstacle, rules_of, state_of, submitter::Outcome, unruled};
-use crate::{Rejection, ServiceError, kernel::judgement::Judgement, legal::LegalService};
+use crate::{
+    Rejection, ServiceError,
+    kernel::{authorize::roles, judgement::Judgement},
+    legal::LegalService,
+};
 
 /// Reason of a step that names another case.
 pub(crate) const DUPLICATE: &str = "duplicate";
@@ -532,8 +536,4 @@ fn lock_after(from: CaseState, to: CaseState, needs_lock: bool) -> Option<bool> 
         _ if needs_lock => Some(true),
         _ => None,
     }
-}
-
-pub(super) fn roles(key: &KeyRecord) -> RoleSet {
-    key.roles.as_slice().iter().filter_map(|role| words::Role::parse(role.as_str())).collect()
 }

@@ -25,10 +25,10 @@ use crate::{
     Rejection, ServiceError,
     intake::{
         IntakeService,
-        index::{TERMS, short},
         patterns::Pattern,
         phrases::pairs,
         sketch::Sketch,
+        terms::{TERMS, short},
         texts::{FILE_BYTES_MAX, FileText, unless_damaged},
         words::words,
     },

@@ -9,7 +9,7 @@ use uuid::Uuid;
 use super::suggestions::recorded;
 use crate::{
     ServiceError,
-    intake::{index::TERMS, party_index::Fact},
+    intake::{party_index::Fact, terms::TERMS},
     legal::LegalService,
 };
 

@@ -14,7 +14,7 @@ use super::names::as_name;
 use crate::{
     ServiceError,
     intake::{
-        index::TERMS, organizations::Registry, party_index::Fact, texts::unless_damaged,
+        organizations::Registry, party_index::Fact, terms::TERMS, texts::unless_damaged,
         words::words,
     },
     kernel::case_access::OPERATIONS,
