@@ -5,15 +5,13 @@ use std::{collections::BTreeSet, sync::LazyLock};
 
 use attestry_proof::{hash::Hash, payload::codes::Country};
 use attestry_scrub::spellings;
+pub use attestry_vocabulary::legal_forms::UNSPACED_FORMS;
+use attestry_vocabulary::legal_forms::{KEY, used_for};
 use unicode_normalization::{UnicodeNormalization as _, char::is_combining_mark};
 
-/// Legal forms that follow a name, without punctuation and spaces.
-pub const LEGAL_FORMS: &str = "ab ag aisbl aktiengesellschaft aps as asa asbl bhd bv cic cie co company corp corporation eg ev gbr ggmbh gmbh \
-    inc incorporated kft kg kgaa kk lda limited limitedliabilitycompany limitedliabilitypartnership limitedpartnership llc llp lp ltd ltda \
-    mbh nv ohg oy oyj pbc plc pllc privatelimited pte pty publiclimitedcompany pvt sa sadecv sarl sas sdn se sl spa spzoo srl sro ug";
-/// Legal forms that are joined to a name without a space.
-pub const UNSPACED_FORMS: &str =
-    "株式会社 有限会社 合同会社 股份有限公司 有限责任公司 有限公司 주식회사";
+/// The legal forms that a key leaves out, without case, punctuation and spaces.
+pub static LEGAL_FORMS: LazyLock<BTreeSet<String>> =
+    LazyLock::new(|| used_for(KEY).map(plain).collect());
 /// What stands between two names in an answer, or before one.
 pub const SEPARATORS: &str = "/|-|–|—|for|via|through|at|formerly|now|owned by|on behalf of|seconded to|part of|office of|branch of|\
     division of|unit of|subsidiary of|für|bei|über|im auftrag von|; a|; an";
@@ -48,7 +46,6 @@ fn keys_of(words: &[String]) -> impl Iterator<Item = String> + use<> {
 impl OrganizationName {
     #[must_use]
     pub fn parse(text: &str) -> Self {
-        static FORMS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| LEGAL_FORMS.split(' ').collect());
         let text = match text.is_ascii() {
             true => text.to_owned(),
             false => UNSPACED_FORMS
@@ -66,7 +63,7 @@ impl OrganizationName {
         words.retain(|word| {
             std::mem::take(&mut is_first) || !CONJUNCTIONS.contains(&plain(word).as_str())
         });
-        let is_form = |words: &[String]| FORMS.contains(plain(&words.concat()).as_str());
+        let is_form = |words: &[String]| LEGAL_FORMS.contains(&plain(&words.concat()));
         // The last letters of `B.A.S.E.` are no legal form.
         let is_letter = |word: &String| word.chars().count() == 1;
         let mut end = words.len();
@@ -211,6 +208,27 @@ mod tests {
             );
         }
         assert!(keys(" - & ").is_empty());
+    }
+
+    /// The forms that release 0.1.3 (b1bc309) leaves out of keys, copied from its source.
+    const RELEASED_FORMS: &str = "ab ag aisbl aktiengesellschaft aps as asa asbl bhd bv cic cie co company corp corporation eg ev gbr ggmbh gmbh \
+        inc incorporated kft kg kgaa kk lda limited limitedliabilitycompany limitedliabilitypartnership limitedpartnership llc llp lp ltd ltda \
+        mbh nv ohg oy oyj pbc plc pllc privatelimited pte pty publiclimitedcompany pvt sa sadecv sarl sas sdn se sl spa spzoo srl sro ug";
+
+    #[test]
+    fn keys_are_those_that_earlier_releases_stored() {
+        let released = Vec::from_iter(RELEASED_FORMS.split(' '));
+        assert_eq!(Vec::from_iter(LEGAL_FORMS.iter().map(String::as_str)), released);
+        for form in used_for(u8::MAX) {
+            let is_left_out = released.contains(&plain(form).as_str());
+            let key = if is_left_out { "acme".to_owned() } else { format!("acme{}", plain(form)) };
+            assert_eq!(keys(&format!("Acme {form}.")), BTreeSet::from([key]), "{form}");
+        }
+        for form in
+            "株式会社 有限会社 合同会社 股份有限公司 有限责任公司 有限公司 주식회사".split(' ')
+        {
+            assert_eq!(keys(&format!("Acme{form}")), keys("Acme"), "{form}");
+        }
     }
 
     #[test]

@@ -21,7 +21,7 @@ pub const TOOL: &str = "attestry-scrub";
 
 /// Version of the tool in reports. The number after `+` rises whenever the same files and rules give another report,
 /// so that the service does not take an older client's report for a false one. It does not follow the program's version.
-const VERSION: &str = "0.1.0+5";
+const VERSION: &str = "0.1.0+6";
 
 /// The rule of a finding which says that the process that read a file failed.
 #[doc(hidden)]

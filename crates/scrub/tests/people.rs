@@ -27,6 +27,14 @@ fn names_are_found_by_title_list_context_and_signature() {
 }
 
 #[test]
+fn a_firm_of_partners_is_found_with_its_legal_form() {
+    for firm in ["Zandt & Sons Ltd", "Zandt & Sons Pty", "Zandt & Sons S.A."] {
+        let text = format!("We bought the pumps from {firm} in the spring.\n");
+        assert_eq!(shown(&text, &scan(&text), "personal.organisation"), [firm]);
+    }
+}
+
+#[test]
 fn ordinary_capitals_are_no_names() {
     let text = "Getting Started\n\nOpen the Control Panel and choose Network Settings. The Risk \
                 Committee meets on Monday. Use Docker and Python. See the User Guide.\n";

@@ -1,8 +1,11 @@
 //! Rules as data: those of the repository are sound, and bad ones are refused by name.
 
+use std::collections::BTreeSet;
+
 use crate::support::{rule_files, rules};
 use attestry_scrub::rules::{RuleError, Trouble};
 use attestry_scrub::{RuleSet, Scanner};
+use attestry_vocabulary::legal_forms::{WORD_LIST, used_for};
 
 /// Changes to a sound rule, and whether the trouble is the one to expect.
 type Case = (&'static [(&'static str, &'static str)], fn(&Trouble) -> bool);
@@ -115,4 +118,23 @@ fn the_digest_names_the_rules_and_not_their_order() {
     assert_ne!(changed.digest(), digest);
     let report = Scanner::new(changed).scan("a", b"abc1234");
     assert_eq!(report.findings[0].rule, "a.b");
+}
+
+/// Released clients read the list from the rules that the service sends, so it cannot move into the program.
+#[test]
+fn the_word_list_has_the_legal_forms_of_the_table() {
+    /// Words of the class that say what kind of organization one is, but are no legal forms.
+    const OTHERS: &str = "Associates Group Groupe Gruppe Holding Holdings Partners Partnerschaft \
+        Sociedad Sons Spółka Stiftung Trust";
+    let file: toml::Table =
+        toml::from_str(include_str!("../../../policies/scrub/names.toml")).unwrap();
+    let lists = file["words"].as_array().unwrap().iter();
+    let listed = lists
+        .filter(|list| list["class"].as_str() == Some("legal"))
+        .flat_map(|list| list["list"].as_str().unwrap().split_whitespace());
+    let forms = used_for(WORD_LIST).filter(|form| form.chars().all(char::is_alphabetic));
+    assert_eq!(
+        BTreeSet::from_iter(listed.map(str::to_lowercase)),
+        BTreeSet::from_iter(forms.chain(OTHERS.split_whitespace()).map(str::to_lowercase))
+    );
 }

@@ -5,6 +5,9 @@
 #![forbid(unsafe_code)]
 #![deny(missing_docs)]
 
+#[doc(hidden)]
+pub mod legal_forms;
+
 /// Defines an enum whose variants are words: `as_str`, `parse`, `ALL`, `Display`, serde as the word.
 #[doc(hidden)]
 #[macro_export]

@@ -6,6 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use aho_corasick::AhoCorasick;
+use attestry_vocabulary::legal_forms::UNSPACED_FORMS;
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};
 
@@ -34,9 +35,6 @@ const INSIDE_FROM: usize = 6;
 const EVERYDAY_RANK: u16 = 300;
 /// Only so many names of a list have their variants searched for, since each has dozens.
 const WITH_VARIANTS_MAX: usize = 100;
-/// Legal forms that are joined to a name without a space.
-const UNSPACED_FORMS: [&str; 7] =
-    ["株式会社", "有限会社", "合同会社", "股份有限公司", "有限责任公司", "有限公司", "주식회사"];
 
 /// The names of some parties, with and without their legal forms, and their distinctive words.
 #[derive(Debug)]
@@ -269,7 +267,7 @@ fn parts_of(party: &str, vocabulary: Vocabulary<'_>) -> Vec<(String, Strength)> 
         parts.push((initials, Strength::Initials));
     }
     let unspaced = UNSPACED_FORMS
-        .iter()
+        .split(' ')
         .find_map(|form| party.strip_prefix(form).or_else(|| party.strip_suffix(form)));
     parts.extend(unspaced.map(|name| (name.trim().to_owned(), Strength::Distinctive)));
     // Such a name begins with its brand, which usually has two characters, and goes on with its trade.

@@ -3,7 +3,10 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::LazyLock;
 
+use attestry_vocabulary::legal_forms::{EVIDENCE, SUFFIX, used_for};
+
 use super::forms::split;
+use crate::detect::legal_forms::folded_forms;
 use crate::detect::people::{Lexicon, class};
 use crate::english;
 use crate::fold::folded;
@@ -23,12 +26,6 @@ const FILLERS: [&str; 18] = [
     "soehne", "operative", "project", "projekt",
 ];
 
-/// Longer ones come before those that they begin with.
-#[rustfmt::skip]
-pub(super) const LEGAL_FORMS: &str = "Incorporated Inc L.L.C LLC Ltda Ltd Limited PLC plc L.L.P LLP L.P LP Corporation Corp gGmbH GmbH mbH AG \
-    KGaA KG OHG SE eG e.V UG GbR S.A.S SAS SARL S.p.A SpA S.r.l Srl S.A SA B.V BV N.V NV AB Oyj Oy ASA ApS A/S AS Kft Pty Pvt Pte Sdn Bhd S.L SL \
-    Lda a.s s.r.o AISBL ASBL CIC PBC Co";
-
 /// Words that say what kind of organization one is, as a legal form does.
 #[rustfmt::skip]
 pub(super) const INSTITUTIONS: &str = "Academy Alliance Association Bank Church Clinic College Consortium Cooperative Council Federation \
@@ -37,8 +34,7 @@ pub(super) const INSTITUTIONS: &str = "Academy Alliance Association Bank Church 
     Fondazione Fundação Fundacja Stowarzyszenie Stiftelsen Föreningen Foreningen";
 
 static FORMS: LazyLock<HashSet<String>> = LazyLock::new(|| {
-    LEGAL_FORMS
-        .split_whitespace()
+    used_for(EVIDENCE)
         .chain(INSTITUTIONS.split_whitespace())
         .chain(FILLERS)
         .chain(["company"])
@@ -225,23 +221,18 @@ pub(super) fn is_document_title(word: &str) -> bool {
 
 /// A name without the legal form that it ends in.
 pub(super) fn without_legal_form(name: &str) -> &str {
+    /// Most words of a form, as in `S. A. de C. V.`
+    const FORM_WORDS_MAX: usize = 5;
+    static SUFFIXES: LazyLock<HashSet<String>> = LazyLock::new(|| folded_forms(SUFFIX));
     let name = name.trim_end_matches('.');
-    let rest = name.rsplit_once(' ').filter(|(_, last)| {
-        LEGAL_FORMS.split_whitespace().any(|form| form.eq_ignore_ascii_case(last))
-    });
-    rest.map_or(name, |(rest, _)| rest.trim_end_matches([',', ' ']))
+    let spaces = name.rmatch_indices(char::is_whitespace).take(FORM_WORDS_MAX).map(|(at, _)| at);
+    let start = spaces.filter(|at| SUFFIXES.contains(&folded(&name[*at..]))).min();
+    start.map_or(name, |at| name[..at].trim_end_matches([',', ' ']))
 }
 
 /// The words of a name without its legal form, kind of institution and conjunctions.
 pub(super) fn core(name: &str) -> Vec<&str> {
-    let mut words = split(name);
-    // A form such as `S.A.` or `e.V.` is several words.
-    let is_dotted =
-        |letters: &[&str]| letters.iter().all(|it| it.len() == 1) && is_form(&letters.concat());
-    let dotted = [3, 2]
-        .into_iter()
-        .find(|count| words.len() > *count && is_dotted(&words[words.len() - count..]));
-    words.truncate(words.len() - dotted.unwrap_or(0));
+    let mut words = split(without_legal_form(name));
     words.retain(|word| !is_form(word));
     words
 }
@@ -249,8 +240,7 @@ pub(super) fn core(name: &str) -> Vec<&str> {
 /// Whether a name ends in a legal form, or has a word such as `University`.
 pub(super) fn has_form(name: &str) -> bool {
     let last = name.split_whitespace().next_back().unwrap_or_default().trim_end_matches('.');
-    LEGAL_FORMS.split_whitespace().any(|form| form == last)
-        || split(name).into_iter().any(is_institution)
+    used_for(SUFFIX).any(|form| form == last) || split(name).into_iter().any(is_institution)
 }
 
 pub(super) fn is_host(text: &str) -> bool {

@@ -1,12 +1,15 @@
 //! Terms that must not occur anywhere, however they are spelled: case, accents, spaces and punctuation do not
 //! matter, and a person's name also matches as `Berg, Anna`, `A. Berg` and `Ms Berg`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
+use std::sync::LazyLock;
 
 use aho_corasick::AhoCorasick;
+use attestry_vocabulary::legal_forms::DENY_LIST;
 use sha2::{Digest as _, Sha256};
 
+use super::legal_forms::folded_forms;
 use crate::fold::{self, Spelling, folded};
 
 /// Domain tag that starts the bytes hashed into the digest of a deny-list.
@@ -21,11 +24,11 @@ const TERM_CHARS: (usize, usize) = (2, 128);
 /// From this many letters on, a term also counts inside a longer word.
 pub(crate) const INSIDE_FROM: usize = 7;
 
-/// Legal forms, which stay with the name before their comma.
-const LEGAL_FORMS: [&str; 17] = [
-    "inc", "llc", "llp", "lp", "ltd", "limited", "plc", "corp", "co", "gmbh", "ag", "sa", "na",
-    "pc", "pbc", "jr", "sr",
-];
+/// Whether a folded word belongs to the name before it: a legal form, `Jr` or `Sr`.
+fn is_name_suffix(word: &str) -> bool {
+    static FORMS: LazyLock<HashSet<String>> = LazyLock::new(|| folded_forms(DENY_LIST));
+    FORMS.contains(word) || matches!(word, "jr" | "sr")
+}
 
 /// Why a deny-list is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -266,7 +269,7 @@ pub(crate) fn name_words(term: &str) -> Option<Vec<&str>> {
         && !term.contains(|c: char| c.is_numeric() || "&@/,".contains(c))
         && term.contains(char::is_whitespace)
         && last.len() >= 2
-        && !LEGAL_FORMS.contains(&last.as_str());
+        && !is_name_suffix(&last);
     is_name.then_some(words)
 }
 
@@ -296,7 +299,7 @@ fn terms_of(line: &str) -> Vec<&str> {
         if c == '\n' || !is_quoted && matches!(c, ',' | ';' | '\t') {
             let key = folded(&line[start..at]);
             let is_tail = key.chars().count() == 1
-                || LEGAL_FORMS.contains(&key.as_str())
+                || is_name_suffix(&key)
                 || line[start..].starts_with(char::is_numeric)
                     && line[..start].trim_end_matches(',').ends_with(char::is_numeric);
             match terms.last_mut() {
@@ -311,9 +314,8 @@ fn terms_of(line: &str) -> Vec<&str> {
     let mut terms =
         Vec::from_iter(terms.into_iter().map(|term| line[term].trim_matches(is_around)));
     // `Smith, Jones & Brown LLP` may also be one name.
-    let has_form = |term: &&str| {
-        LEGAL_FORMS.contains(&folded(term.rsplit(' ').next().unwrap_or_default()).as_str())
-    };
+    let has_form =
+        |term: &&str| is_name_suffix(&folded(term.rsplit(' ').next().unwrap_or_default()));
     if let [others @ .., last] = &terms[..]
         && !others.is_empty()
         && !others.iter().any(has_form)
@@ -435,6 +437,20 @@ mod tests {
             assert_eq!(terms(saved), expected, "{saved:?}");
         }
         assert!(terms(b"").is_empty());
+    }
+
+    #[test]
+    fn a_legal_form_stays_with_its_name_unless_it_is_a_name_too() {
+        let terms = |line: &str| DenyList::parse(line.as_bytes()).unwrap().terms().len();
+        let required = ["BV", "N.V.", "SARL", "GmbH", "N.A.", "Jr."];
+        for form in attestry_vocabulary::legal_forms::used_for(DENY_LIST).chain(required) {
+            assert_eq!(terms(&format!("Acme, {form}")), 1, "{form}");
+            let (term, text) = (format!("Acme {form}"), format!("Mr {form}"));
+            assert!(hits(&[term.as_str()], &text).is_empty(), "{form} is no surname");
+        }
+        for name in ["SAS", "Asa", "Spa", "AB"] {
+            assert_eq!(terms(&format!("Acme, {name}")), 2, "{name}");
+        }
     }
 
     #[test]

@@ -9,6 +9,7 @@ mod digits;
 mod encoded;
 pub(crate) mod entropy;
 pub(crate) mod generic;
+pub(crate) mod legal_forms;
 pub(crate) mod model;
 pub(crate) mod pattern;
 pub(crate) mod people;

@@ -2,6 +2,7 @@
 
 use attestry_scrub::anonymize::{Action, EntityKind, Group};
 use attestry_scrub::{Copier, DenyList, File, Plan, Scanner};
+use attestry_vocabulary::legal_forms::{SUFFIX, used_for};
 
 use super::{anonymize, listing, text};
 
@@ -87,6 +88,24 @@ fn a_name_goes_in_its_short_form() {
         let (_, copied) = anonymize(&listing(listed), "memo.txt", memo.as_bytes());
         assert!(!text(&copied).contains(gone), "{}", text(&copied));
     }
+}
+
+#[test]
+fn a_listed_name_is_found_without_any_of_its_legal_forms() {
+    let memo = "We met Acme on Monday, and the board of Acme agreed.";
+    for form in used_for(SUFFIX).chain(["N.V.", "S. A.", "GMBH"]) {
+        let scanner = listing(&format!("Acme {form}"));
+        let (_, open) = checked(&scanner, &mut Plan::default(), memo);
+        assert!(open.iter().any(|name| name == "Acme"), "{form}: {open:?}");
+        let (_, copied) = anonymize(&scanner, "memo.txt", memo.as_bytes());
+        assert!(!text(&copied).contains("Acme"), "{form}: {}", text(&copied));
+    }
+}
+
+#[test]
+fn a_legal_form_that_begins_a_name_goes_with_it() {
+    let (_, copied) = anonymize(&listing("SNC Quillfen"), "memo.txt", b"We met SNC Quillfen.");
+    assert!(!text(&copied).contains("SNC"), "{}", text(&copied));
 }
 
 #[test]

@@ -176,7 +176,7 @@ impl IntakeService {
         Ok(ExclusionDigests {
             salt,
             digests,
-            legal_forms: list(LEGAL_FORMS),
+            legal_forms: LEGAL_FORMS.iter().cloned().collect(),
             unspaced_forms: list(UNSPACED_FORMS),
             separators: SEPARATORS.split('|').map(str::to_owned).collect(),
             qualifiers: QUALIFIERS.iter().cloned().collect(),

@@ -4,6 +4,7 @@ use std::collections::HashSet;
 use std::ops::Range;
 use std::sync::LazyLock;
 
+use attestry_vocabulary::legal_forms::EVIDENCE;
 use regex::Regex;
 use whatlang::Lang;
 
@@ -11,9 +12,10 @@ use super::{Mention, Reading, phrases, sign};
 use crate::anonymize::forms::split;
 use crate::anonymize::stand_in;
 use crate::anonymize::vocabulary::{
-    INSTITUTIONS, LEGAL_FORMS, core, is_document_title, is_institution, is_upper,
+    INSTITUTIONS, core, is_document_title, is_institution, is_upper,
 };
 use crate::detect::generic::is_generic;
+use crate::detect::legal_forms::form_patterns;
 use crate::detect::people::Entity;
 use crate::finding::Category;
 use crate::recognize::Label;
@@ -44,9 +46,7 @@ pub(in crate::anonymize) fn pattern(source: &str) -> Regex {
 }
 
 static LEGAL_FORM: LazyLock<Regex> = LazyLock::new(|| {
-    let spellings =
-        LEGAL_FORMS.split_whitespace().flat_map(|form| [form.to_owned(), form.to_uppercase()]);
-    let forms = spellings.map(|it| regex::escape(&it)).collect::<Vec<_>>().join("|");
+    let forms = form_patterns(EVIDENCE).join("|");
     // A fund's number may be `I`, which is otherwise a pronoun.
     pattern(&format!(r"(?: I)?(?:,?[ \u{{a0}}](?:& )?(?:{forms})\b\.?|-(?:AG|GmbH)\b)+"))
 });

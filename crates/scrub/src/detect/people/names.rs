@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use attestry_vocabulary::legal_forms::{CERTAIN, SUFFIX, used_for};
 use regex::Regex;
 
 use super::lexicon::class::{
@@ -10,6 +11,7 @@ use super::lexicon::class::{
 use super::line::{Style, Token};
 use super::{Entity, Found, Line, clause, context};
 use crate::detect::generic::is_generic;
+use crate::detect::legal_forms::form_patterns;
 
 /// Most words of a name.
 const WORDS_MAX: usize = 6;
@@ -144,12 +146,17 @@ fn may_have_firm(line: &str) -> bool {
 }
 
 static PARTNERS: LazyLock<Option<Regex>> = LazyLock::new(|| {
-    Regex::new(concat!(
+    // The period after `S.A` is part of the name, but the one after `SA` may end the sentence.
+    let forms = Vec::from_iter(form_patterns(SUFFIX).into_iter().map(|form| {
+        let period = if form.contains('.') { r"\.?" } else { "" };
+        format!(r"{form}(?-u:\b){period}")
+    }));
+    let partners = concat!(
         r"(?-u:\b)\p{Lu}[\p{L}'’-]+(?:, (?:(?:van|de|der|den) ){0,2}\p{Lu}[\p{L}'’-]+ (?:and|e|y|et|und|és|en|og|och|&) (?:(?:van|de|der|den) ){0,2}\p{Lu}[\p{L}'’-]+",
         r"| (?:and|&|e|et|und|y|és|en|og|och) (?:Sons|Fils|Figli|figli|Filhos|társa|Sønner|Søn|Söner|Partners?|Co|Co\.|Söhne|Hijos|Asociados|Associates|Daughters|Zonen|(?:van|de|der|den) (?:(?:de|der|den) )?\p{Lu}[\p{L}'’-]+)",
-        r"| & \p{Lu}[\p{L}'’-]+)(?: (?:Group|Ltd|LLC|Inc|PLC|GmbH|AG|HB|AB|KG|SA|s\.r\.l\.|S\.L\.|S\.A\.|SPA|S\.p\.A\.|SARL))?"
-    ))
-    .ok()
+        r"| & \p{Lu}[\p{L}'’-]+)"
+    );
+    Regex::new(&format!("{partners}(?: (?:Group|{}))?", forms.join("|"))).ok()
 });
 
 static FIRM: LazyLock<Option<Regex>> = LazyLock::new(|| {
@@ -194,21 +201,7 @@ fn organisation(line: &Line<'_>, rest: &[Token], found: &mut Vec<Found>) -> Opti
         |tokens: &[Token]| tokens.iter().any(|token| !token.is_plain() && !token.is_initial);
     if let Some(at) = legal {
         let is_named = named(&few[..at]);
-        let is_sure = matches!(
-            word(&few[at]),
-            "Inc"
-                | "LLC"
-                | "Ltd"
-                | "GmbH"
-                | "PLC"
-                | "Plc"
-                | "LLP"
-                | "BV"
-                | "NV"
-                | "AB"
-                | "AG"
-                | "Oy"
-        );
+        let is_sure = used_for(CERTAIN).any(|form| form == word(&few[at]));
         let first_is_verb = few[0].class == COMMON && at > 1;
         if first_is_verb && (is_named || is_sure) {
             return None;
