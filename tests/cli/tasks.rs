@@ -54,6 +54,26 @@ fn names(paths: &Value) -> Vec<&str> {
 }
 
 #[test]
+fn submit_warns_of_an_answer_that_is_quoted_in_the_request() {
+    let released = Released::new();
+    let scene = &released.scene;
+    let answer = "Move the paint store to the east annex, because its floor is sealed.";
+    let folder = scene.at("quoted");
+    fs::create_dir_all(&folder).unwrap();
+    let notes = format!("Notes of the last visit.\n\n> {}\n", answer.to_lowercase());
+    for (name, text) in [
+        ("task.txt", "Recommend where to move the paint store."),
+        ("notes.txt", notes.as_str()),
+        ("memo.txt", answer),
+    ] {
+        fs::write(format!("{folder}/{name}"), text).unwrap();
+    }
+    submit(scene, &folder, "--prompt|task.txt|--reference|notes.txt|--deliverable|memo.txt", "out")
+        .says("notes.txt contains a file of the deliverable, or most of its text")
+        .exits(DONE);
+}
+
+#[test]
 fn prompts_and_rubrics_come_from_documents_and_no_guess_is_silent() {
     let released = Released::new();
     let scene = &released.scene;

@@ -31,7 +31,7 @@ mod _native {
     use super::reading::{Index, Pairs, open_index, open_pairs};
 
     #[pymodule_export]
-    use super::scoring::{release_statement, rubric, unavailable};
+    use super::scoring::{find_leaks, release_statement, rubric, unavailable};
 
     #[cfg(feature = "client")]
     #[pymodule_export]

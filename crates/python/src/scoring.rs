@@ -1,4 +1,4 @@
-//! What the scoring harness asks of the rubric parser and the verifier.
+//! What the scoring harness asks of the rubric parser, the leak check and the verifier.
 
 use std::{collections::BTreeMap, fs, io::BufReader, path::PathBuf};
 
@@ -8,6 +8,7 @@ use attestry_proof::{
     payload::{Payload, recall::Disposition, withdrawal::Purpose},
     size::LeafIndex,
 };
+use attestry_task::leaks::Sequences;
 use attestry_verify::follow::Follower;
 use pyo3::prelude::*;
 
@@ -16,6 +17,22 @@ use crate::{to_json, unusable};
 #[pyfunction]
 pub(crate) fn rubric(json: Option<String>, text: Option<String>) -> PyResult<String> {
     to_json(&attestry_task::rubric::of_task(json.as_deref(), text.as_deref()))
+}
+
+/// For each text of the human's, whether the agent was given it, and whether the agent delivered a copy of it.
+#[pyfunction]
+pub(crate) fn find_leaks(
+    py: Python<'_>,
+    texts: Vec<String>,
+    given: String,
+    delivered: String,
+) -> Vec<(bool, bool)> {
+    py.detach(|| {
+        let given = Sequences::of(&given);
+        let delivered = Sequences::of(&delivered);
+        let texts = texts.iter().map(|text| Sequences::of(text));
+        texts.map(|it| (it.is_leaked_in(&given), it.is_copied_in(&delivered, &given))).collect()
+    })
 }
 
 /// What a release's statement says, if it is the one with this leaf hash.

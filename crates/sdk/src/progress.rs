@@ -131,7 +131,7 @@ pub enum Warning {
     RubricLinesUnread(Vec<String>),
     /// The rubric cannot be scored, because these lines leave its points in doubt.
     RubricUnclear(Vec<String>),
-    /// An agent gets this file, which is or contains a file of the deliverable.
+    /// An agent gets this file, which contains a file of the deliverable, or most of its text.
     DeliverableExposed(String),
     /// These recorded runs used purged work, and were not among the purged folders.
     RunsNotPurged(Vec<String>),
@@ -200,7 +200,7 @@ impl fmt::Display for Warning {
             Self::RunOfOtherRelease(path) => write!(f, "{} is a run of another release; purge that release with --runs too", path.display()),
             Self::RubricLinesUnread(lines) => write!(f, "these lines of the rubric are not scored: {lines:?}; if one is a criterion, give it points, such as [+2] or [-5]"),
             Self::RubricUnclear(lines) => write!(f, "the rubric cannot be scored, because these lines leave the points unclear: {lines:?}; start each criterion with its points, such as [+2] or [-5]"),
-            Self::DeliverableExposed(path) => write!(f, "{path} is or contains a file of the deliverable, and an agent will get it; remove it from the request unless you were given it"),
+            Self::DeliverableExposed(path) => write!(f, "{path} contains a file of the deliverable, or most of its text, and an agent will get it; remove it from the request unless you were given it"),
             Self::RunsNotPurged(runs) => write!(f, "you recorded runs that used the recalled work, and that this command did not purge: {runs:?}; pass their folders with --runs"),
             Self::SentToGraders(names) => write!(f, "you named graders as recipients of the recalled work: {names:?}; have them delete their copies, or declare those as remaining"),
             Self::CopiesInRuns(paths) => write!(f, "recalled work is still in {paths:?}; pass run folders with --runs, and purge other releases by themselves"),

@@ -6,7 +6,11 @@
 pub mod attachments;
 pub mod guess;
 #[doc(hidden)]
+pub mod leaks;
+#[doc(hidden)]
 pub mod mail;
 pub mod paths;
 pub mod request;
 pub mod rubric;
+#[doc(hidden)]
+pub mod words;

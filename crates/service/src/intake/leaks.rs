@@ -9,6 +9,7 @@ use attestry_proof::{
     manifest::{FileRecord, Manifest},
 };
 use attestry_scrub::Transcript;
+use attestry_task::leaks::{Deliverable, Sequences};
 use foldhash::{HashSet, quality::FixedState};
 use uuid::Uuid;
 
@@ -26,11 +27,8 @@ const FILES_MAX: usize = 16;
 /// Most bytes of one side that are read, and most text of one file.
 const READ_BYTES_MAX: u64 = 1 << 20;
 const TEXT_BYTES_MAX: usize = 256 << 10;
-/// A text is contained in another that has this share of its three-word sequences, in percent.
-const CONTAINED_PERCENT: usize = 90;
-const SEQUENCES_MIN: usize = 3;
-
-type Sequences = HashSet<u64>;
+/// Fewest three-word sequences of a text that can be recognized after edits.
+const TRIPLES_MIN: usize = 3;
 
 impl IntakeService {
     /// The paths of those `given` files that contain a file of the deliverable, or most of its text.
@@ -49,11 +47,14 @@ impl IntakeService {
         }
         let mut leaks = BTreeSet::from_iter(work.iter().map(|it| it.sha256));
 
-        let texts = self.sequences_in(submission, &work, READ_BYTES_MAX).await?;
-        for (file, text) in self.sequences_in(submission, &given, READ_BYTES_MAX).await? {
-            if texts.iter().any(|(_, own)| {
-                own.intersection(&text).count() * 100 >= own.len() * CONTAINED_PERCENT
-            }) {
+        let texts = self.read_small(submission, &work, READ_BYTES_MAX, contents).await?;
+        let answer = Deliverable {
+            hashes: work.iter().map(|it| it.sha256.0).collect(),
+            texts: texts.into_iter().map(|(_, (text, _))| text).collect(),
+        };
+        let read = self.read_small(submission, &given, READ_BYTES_MAX, contents).await?;
+        for (file, (text, enclosed)) in read {
+            if answer.is_leaked_in(&text, &enclosed) {
                 leaks.insert(file);
             }
         }
@@ -80,20 +81,25 @@ impl IntakeService {
         if typed.is_empty() || sources.is_empty() {
             return Ok(Vec::new());
         }
-        let originals = self.sequences_in(submission, sources, FILE_BYTES_MAX).await?;
-        let is_edited = |text: &Sequences| {
+        let mut originals = self.read_small(submission, sources, FILE_BYTES_MAX, triples).await?;
+        let mut texts = self.read_small(submission, typed, READ_BYTES_MAX, triples).await?;
+        for side in [&mut originals, &mut texts] {
+            side.retain(|(_, text)| text.len() >= TRIPLES_MIN);
+        }
+        let is_edited = |text: &HashSet<u64>| {
             originals.iter().any(|(_, it)| it.intersection(text).count() * 2 > text.len())
         };
-        let texts = self.sequences_in(submission, typed, READ_BYTES_MAX).await?;
         Ok(texts.iter().filter(|(_, text)| is_edited(text)).map(|it| it.0).collect())
     }
 
-    async fn sequences_in(
+    /// Reads the first files that fit into `room` bytes, and converts the transcript of each.
+    async fn read_small<T: Send + 'static>(
         &self,
         submission: Uuid,
         files: &[&FileRecord],
         mut room: u64,
-    ) -> Result<Vec<(Hash, Sequences)>, ServiceError> {
+        convert: fn(Transcript) -> T,
+    ) -> Result<Vec<(Hash, T)>, ServiceError> {
         let (reader, mut found) = (self.text_reader(attestry_worker::Lane::Request)?, Vec::new());
         let small = Vec::from_iter(files.iter().filter(|it| it.size <= room).take(FILES_MAX));
         for file in small {
@@ -107,15 +113,21 @@ impl IntakeService {
                 ListedFile { sha256: file.sha256, path: file.path.clone(), size: stored.size };
             let read = unless_damaged(
                 submission,
-                self.with_transcript(submission, &listed, &reader, sequences).await,
+                self.with_transcript(submission, &listed, &reader, convert).await,
             )?;
-            found.extend(read.filter(|it| it.len() >= SEQUENCES_MIN).map(|it| (file.sha256, it)));
+            found.extend(read.map(|it| (file.sha256, it)));
         }
         Ok(found)
     }
 }
 
-fn sequences(Transcript { body, .. }: Transcript) -> Sequences {
+/// A file's text, and the hashes of the files that it encloses.
+fn contents(Transcript { body, enclosures, .. }: Transcript) -> (Sequences, Vec<[u8; 32]>) {
+    let text = Sequences::of(&body[..body.floor_char_boundary(TEXT_BYTES_MAX)]);
+    (text, enclosures.iter().map(|it| it.sha256).collect())
+}
+
+fn triples(Transcript { body, .. }: Transcript) -> HashSet<u64> {
     let (hasher, mut words) = (FixedState::default(), Vec::new());
     each_word(&body[..body.floor_char_boundary(TEXT_BYTES_MAX)], |word| {
         words.push(hasher.hash_one(word))
