@@ -36,7 +36,9 @@ use chrono::{DateTime, TimeDelta, Utc};
 use serde_json::json;
 use tokio::sync::oneshot;
 
-use crate::api::support::{AUDIENCE, Member, ORIGIN, Refusal, Server, Token, engine};
+use crate::api::support::{
+    AUDIENCE, Member, ORIGIN, Refusal, Server, Token, engine, foreign::Foreign,
+};
 
 const STALE: Refusal = (400, "stale-iat", "Issue time out of range");
 const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
@@ -57,6 +59,7 @@ static POLICIES: LazyLock<Arc<Policies>> =
 
 thread_local! {
     static NEW_LOG_FORMAT: Cell<FormatVersion> = const { Cell::new(FormatVersion::LATEST) };
+    static IS_FOREIGN: Cell<bool> = const { Cell::new(false) };
 }
 
 async fn service(
@@ -90,13 +93,13 @@ async fn service(
         Some(_) => LogSigners::read(&storage.log_keys()).unwrap(),
         None => LogSigners::create(&storage.log_keys(), &*entropy).unwrap(),
     };
-    let store: &dyn attestry_store::format::Formats =
-        attestry_store::ledger::Ledger::built_in(&*ledger).unwrap();
+    let store: &dyn attestry_store::format::Formats = ledger.built_in().unwrap();
     if ledger.head().await.unwrap().is_none() {
         store.set_format_version(NEW_LOG_FORMAT.get()).await.unwrap();
     }
     let policies = policies.for_format(store.format_version().await.unwrap());
     let first = genesis(&signers, ORIGIN, policies.files(), clock.now()).unwrap();
+    let ledger: Arc<dyn Ledger> = if IS_FOREIGN.get() { Arc::new(Foreign(ledger)) } else { ledger };
     let log = Open {
         origin: ORIGIN.to_owned(),
         ledger: Arc::clone(&ledger),
@@ -131,6 +134,14 @@ pub async fn start_at(format: FormatVersion) -> Server {
     NEW_LOG_FORMAT.set(format);
     let server = start().await;
     NEW_LOG_FORMAT.set(FormatVersion::LATEST);
+    server
+}
+
+/// The same on a ledger without the optional stores.
+pub async fn start_on_foreign_ledger() -> Server {
+    IS_FOREIGN.set(true);
+    let server = start().await;
+    IS_FOREIGN.set(false);
     server
 }
 

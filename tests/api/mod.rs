@@ -21,6 +21,7 @@ mod drafts;
 mod duplicates;
 mod files;
 mod flags;
+mod foreign_ledger;
 mod governance;
 mod index_backlog;
 mod invitations;

@@ -80,12 +80,8 @@ static POLICIES: LazyLock<Arc<Policies>> =
 
 impl Bench {
     async fn open(workshop: &Workshop) -> Self {
-        Self::open_as(workshop, false).await
-    }
-
-    async fn open_as(workshop: &Workshop, is_minimal: bool) -> Self {
         let (Parts { ledger, guard, receipt, note }, open) = Parts::prepare(workshop).await;
-        ledger.is_minimal.store(is_minimal, std::sync::atomic::Ordering::SeqCst);
+
         let policies = Arc::clone(&POLICIES);
         let first = genesis(&open.signers, ORIGIN, policies.files(), SystemClock.now()).unwrap();
         let log = open.run(|| first).await.unwrap();
@@ -247,16 +243,12 @@ async fn a_ledger_that_fails_loses_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_ledger_without_the_later_stores_still_logs_statements() {
-    for is_minimal in [false, true] {
-        let (workshop, mut client) = new_log().await;
-        let bench = Bench::open_as(&workshop, is_minimal).await;
-        assert_eq!(bench.service.ledger().built_in().is_none(), is_minimal);
-        assert_eq!(client.send(&bench.service, client.fresh(AT_ONCE)).await.len(), 0);
-        client.require_kept(&bench.service).await;
-        bench.close().await;
-        workshop.require_clean().await;
-    }
+async fn the_faulty_ledger_has_the_stores_of_the_real_one() {
+    let (workshop, _) = new_log().await;
+    let bench = Bench::open(&workshop).await;
+    assert!(bench.service.ledger().built_in().is_some());
+    assert!(bench.service.ledger().notices().is_some());
+    bench.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

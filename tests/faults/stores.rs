@@ -59,8 +59,6 @@ pub struct FaultyLedger<L> {
     faults: Mutex<VecDeque<LedgerFault>>,
     silent: AtomicBool,
     outage: AtomicU8,
-    /// Set for a ledger as the first release let others write it, without the stores that were added since.
-    pub is_minimal: AtomicBool,
 }
 
 fn broken() -> StoreError {
@@ -78,7 +76,6 @@ impl<L: Ledger> FaultyLedger<L> {
             faults: Mutex::default(),
             silent: AtomicBool::new(false),
             outage: AtomicU8::new(0),
-            is_minimal: AtomicBool::new(false),
         }
     }
 
@@ -89,10 +86,6 @@ impl<L: Ledger> FaultyLedger<L> {
 
     pub fn inner(&self) -> &L {
         &self.inner
-    }
-
-    fn later_stores(&self) -> Option<&L> {
-        (!self.is_minimal.load(Ordering::SeqCst)).then_some(&self.inner)
     }
 
     async fn append(
@@ -147,11 +140,11 @@ impl<L: Ledger> Ledger for FaultyLedger<L> {
     }
 
     fn notices(&self) -> Option<&dyn attestry_store::releases::notices::Notices> {
-        self.later_stores()?.notices()
+        self.inner.notices()
     }
 
     fn built_in(&self) -> Option<&dyn attestry_store::full::BuiltIn> {
-        self.later_stores()?.built_in()
+        self.inner.built_in()
     }
 
     fn legal(&self) -> &dyn Legal {

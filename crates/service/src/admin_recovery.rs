@@ -102,7 +102,7 @@ impl Service {
                 .ask_officers(Requester::Operator, program, act, subject, person)
                 .await?;
         } else {
-            identity.kernel.ledger.governance().set_routes(&[id], LinkRoute::Host).await?;
+            self.kernel.ledger.governance().set_routes(&[id], LinkRoute::Host).await?;
             self.kernel.ledger.invite(&invited.invitation).await?;
             code = Some(invited.code);
         }

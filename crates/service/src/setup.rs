@@ -96,7 +96,7 @@ impl Service {
             }
             let operator = if let Some(record) = earlier {
                 if let Some(wrapped) = wrapped {
-                    self.add_wrapped_key(&record, wrapped).await?;
+                    self.identity.add_wrapped_key(&record, wrapped).await?;
                 }
                 record
             } else {
@@ -110,9 +110,7 @@ impl Service {
                 self.plan_dual_control(&operator, FIRST_PROGRAM).await?;
             }
             let person = identity.known_person(FIRST_PROGRAM, &setup.administrator).await?;
-            for unused in
-                identity.kernel.ledger.directory().unused_invitations(FIRST_PROGRAM).await?
-            {
+            for unused in self.kernel.ledger.directory().unused_invitations(FIRST_PROGRAM).await? {
                 if unused.invitation.person == Some(person) {
                     self.kernel.ledger.cancel_invitation(unused.invitation.code_digest).await?;
                 }

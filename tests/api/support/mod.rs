@@ -7,6 +7,7 @@ mod call;
 mod cases;
 mod dossier;
 pub mod engine;
+pub mod foreign;
 mod member;
 mod office;
 mod payload;

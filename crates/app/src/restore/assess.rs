@@ -48,13 +48,14 @@ pub(super) fn read_safeguards(guard: Option<&dyn Guard>) -> Result<Safeguards, F
 /// The succession, not yet signed, that the log needs and the operator has confirmed; `None` if it needs none.
 pub(super) async fn plan(
     request: &Request<'_>,
-    (ledger, first): (&FullLedger, &str),
+    (full, first): (&FullLedger, &str),
     guard: Option<&dyn Guard>,
     signers: &LogSigners,
 ) -> Result<Option<Succession>, Failure> {
+    let ledger: &dyn Ledger = &**full;
     let head = ledger.head().await.map_err(Failure::service)?;
     let head = head.ok_or_else(|| Failure::refused("the ledger has no entries"))?;
-    let version = ledger.formats().format_version().await.map_err(Failure::service)?;
+    let version = full.formats().format_version().await.map_err(Failure::service)?;
     if request.wants_new_keys {
         version.require(Feature::NewKeys).map_err(|error| {
             Failure::refused(format!(

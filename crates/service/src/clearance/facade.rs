@@ -1,19 +1,13 @@
 //! The clearance operations of [`Service`]. Each is documented where it is implemented.
 
-use std::collections::BTreeSet;
-
-use attestry_proof::{hash::Hash, payload::recall::Disposition};
-use attestry_store::{
-    ledger::{KeyRecord, PurposeSet, SubmissionRecord},
-    releases::ReleaseRecord,
-};
+use attestry_proof::hash::Hash;
+use attestry_store::ledger::{KeyRecord, PurposeSet};
 use uuid::Uuid;
 
 use super::{
     clear::Decided,
     compare::Compared,
-    flags::Obstacles,
-    review::{FindingKinds, ForReview, Sides},
+    review::{ForReview, Sides},
     show::FileShown,
 };
 use crate::{Service, ServiceError, intake::names::Names, kernel::access::Stated};

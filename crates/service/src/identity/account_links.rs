@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 use super::{IdentityService, enroll::INVITATION_SECONDS, placeholder::is_placeholder};
 use crate::{
-    Service, ServiceError, boxed,
+    ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 

@@ -9,7 +9,7 @@ use attestry_log::Logged;
 use attestry_proof::{
     hash::Hash,
     key::{PublicKey, Thumbprint},
-    payload::{governance::KeySignature, key_event::RotationReason},
+    payload::key_event::RotationReason,
     size::LeafIndex,
 };
 use attestry_store::{
@@ -23,11 +23,9 @@ use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
 use super::{
-    directory::{Filter, Person},
     enroll::Invited,
     profile::PersonProfile,
     programs::{NewProgram, ProgramProfile},
-    progress::Progress,
     sessions::{Challenge, OpenedSession, SessionSecret},
     sign_in::{ProviderIdentity, SignedIn},
 };

@@ -10,7 +10,7 @@ use super::{
     IdentityService, invitee::is_unprintable, profile::PersonProfile, programs::ProgramProfile,
 };
 use crate::{
-    Service, ServiceError, boxed,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         case_access::OPERATIONS,

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::{IdentityService, tickets::Tickets};
-use crate::{Service, ServiceError, boxed};
+use crate::{ServiceError, boxed};
 
 /// As long as a browser waits for the member.
 const CHALLENGE_SECONDS: i64 = 300;

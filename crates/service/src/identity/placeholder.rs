@@ -22,7 +22,7 @@ use super::{
     IdentityService, sessions::OpenedSession, sign_in::without_invitation,
     wrapped_keys::NewWrappedKey,
 };
-use crate::{Service, ServiceError, boxed};
+use crate::{ServiceError, boxed};
 
 /// Whether no one can sign with this key.
 #[must_use]

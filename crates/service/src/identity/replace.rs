@@ -22,7 +22,7 @@ use attestry_store::{
 
 use super::{IdentityService, enroll::program_name, wrapped_keys::NewWrappedKey};
 use crate::{
-    Service, ServiceError, boxed,
+    ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,

@@ -13,7 +13,7 @@ use super::{
     passkeys::{Assertion, PasskeyPublicKey, RelyingParty},
     wrapped_keys::{WrappedKey, passkey_id, passphrase_id},
 };
-use crate::{Service, ServiceError, boxed};
+use crate::{ServiceError, boxed};
 
 /// Most keys of one passkey, besides the first.
 const SLOTS: u32 = 31;

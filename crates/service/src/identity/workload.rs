@@ -6,7 +6,7 @@ use attestry_store::ledger::{KeyRecord, SubmissionRecord};
 
 use super::IdentityService;
 use crate::{
-    Service, ServiceError, boxed,
+    ServiceError, boxed,
     kernel::{
         arrivals::Search,
         authorize::{Action, Thing},

@@ -20,7 +20,7 @@ use uuid::Uuid;
 
 use super::{IdentityService, fingerprint::ADDRESS_BOOK, passkeys::PasskeyPublicKey};
 use crate::{
-    Service, ServiceError, boxed,
+    ServiceError, boxed,
     kernel::authorize::{Action, Thing},
 };
 

@@ -1,17 +1,12 @@
 //! Searching files before anything is signed: in memory, by the rules in force. Nothing of them is
 //! kept.
 
-use std::{
-    collections::BTreeSet,
-    sync::{Arc, LazyLock, Mutex, PoisonError},
-    time::Duration,
-};
+use std::sync::Arc;
 
 use attestry_proof::key::Thumbprint;
 use attestry_scrub::recognize::Recognizer;
 use attestry_worker::Lane;
 use bytes::Bytes;
-use tokio::sync::OwnedSemaphorePermit;
 
 pub use super::turns::{Busy, Turn};
 use super::{
@@ -20,10 +15,7 @@ use super::{
     reader::malformed,
     scan_files::Contents,
 };
-use crate::{
-    ServiceError, boxed,
-    kernel::{limiter::Limiter, quotas::Holder},
-};
+use crate::{ServiceError, boxed, kernel::quotas::Holder};
 
 impl IntakeService {
     /// Waits until a key may start a pre-submission scan.

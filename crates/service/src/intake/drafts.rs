@@ -173,7 +173,7 @@ impl IntakeService {
     }
 
     async fn delete_draft(&self, submission: Uuid) -> Result<(), ServiceError> {
-        Destroyer { ledger: &*self.kernel.ledger, vault: &self.kernel.vault }
+        Destroyer { ledger: &self.kernel.ledger, vault: &self.kernel.vault }
             .abandoned_draft(submission)
             .await?;
         Ok(self.kernel.ledger.clear_draft(submission).await?)

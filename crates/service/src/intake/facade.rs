@@ -1,18 +1,9 @@
 //! The intake operations of [`Service`]. Each is documented where it is implemented.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::sync::Arc;
 
-use attestry_api::{
-    intake::decisions::{DecisionsInfo, FileDecisions},
-    legal::organizations::ExclusionDigests,
-};
-use attestry_proof::{
-    hash::Hash, key::Thumbprint, manifest::Manifest, record::EndClient, size::LeafIndex,
-};
-use attestry_store::{
-    ledger::{KeyRecord, ManifestRecord},
-    legal::ConcernedSubmission,
-};
+use attestry_proof::{hash::Hash, key::Thumbprint};
+use attestry_store::ledger::{KeyRecord, ManifestRecord};
 use bytes::Bytes;
 use uuid::Uuid;
 
@@ -21,14 +12,12 @@ use super::{
     browser_module::BrowserModule,
     drafts::Swept,
     names::Names,
-    sketch::Sketch,
-    task::TaskCheck,
     turns::{Busy, Turn},
 };
 use crate::{
     Service, ServiceError,
     identity::roster::{self, Roster, RosterError},
-    kernel::{access::Stated, authorize::Action},
+    kernel::authorize::Action,
 };
 
 delegate! {

@@ -27,14 +27,13 @@ use super::{
     IntakeService,
     damaged::{report_damaged, skip_damaged},
     party_index::Declarations,
-    phrases::{pairs, text_terms},
+    phrases::text_terms,
     reader::malformed,
     recent::RecentPayloads,
     recent_manifests::TERMS_MAX,
-    terms::{TERMS, file_term, pair_term, word_term},
-    words::words,
+    terms::{TERMS, file_term},
 };
-use crate::{ServiceError, kernel::own_ids::own_id};
+use crate::ServiceError;
 
 /// Entries of one round.
 const PAGE: u32 = 512;

@@ -78,7 +78,7 @@ pub struct IntakeService {
     /// Whether the scan job runs.
     pub(crate) is_scanning: AtomicBool,
     pub(crate) lists: manifests::ListBudget,
-    scan_queue: beforehand::ScanQueue,
+    scan_queue: turns::ScanQueue,
     index: index::Index,
     organizations: tokio::sync::Mutex<Arc<organizations::Registry>>,
     recent_manifests: recent_manifests::RecentManifests,
@@ -106,7 +106,7 @@ impl IntakeService {
             second_reader: Slot::new(),
             is_scanning: AtomicBool::new(false),
             lists: manifests::ListBudget::new(),
-            scan_queue: beforehand::ScanQueue::new(),
+            scan_queue: turns::ScanQueue::new(),
             index: index::Index::default(),
             organizations: tokio::sync::Mutex::default(),
             recent_manifests: recent_manifests::RecentManifests::default(),

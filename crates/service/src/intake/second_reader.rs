@@ -230,7 +230,7 @@ impl Service {
         turn: Turn,
         files: Vec<(String, Bytes)>,
     ) -> Result<Vec<CopyRead>, ServiceError> {
-        let holder = self.quota_holder(caller).await?;
+        let holder = self.identity.quota_holder(caller).await?;
         Box::pin(self.intake.read_copies((caller, holder), (submission, provider), turn, files))
             .await
     }

@@ -9,17 +9,12 @@ use attestry_policy::{
     },
     words::{self, RoleSet, State},
 };
-use attestry_proof::{hash::Hash, key::Thumbprint};
+use attestry_proof::key::Thumbprint;
 use attestry_store::ledger::{KeyRecord, SubmissionRecord};
 use uuid::{Uuid, fmt::Hyphenated};
 
 pub use super::refusal::Refusal;
-use super::{
-    Kernel,
-    explain::Explained,
-    refusal::{NEAREST_RULES, Restriction},
-    restrictions::without_staff_roles,
-};
+use super::{Kernel, refusal::NEAREST_RULES, restrictions::without_staff_roles};
 use crate::ServiceError;
 
 /// What something is done to.

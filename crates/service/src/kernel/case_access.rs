@@ -63,7 +63,6 @@ impl Kernel {
         &self,
         draft: Uuid,
     ) -> Result<bool, ServiceError> {
-        let legal = self.ledger.legal();
         for hold in self.ledger.coverage().listing_holds().await? {
             if hold.program == OPERATIONS
                 && self.ledger.inventory().drafts_under(hold.id).await?.contains(&draft)

@@ -7,6 +7,7 @@ use std::collections::HashSet;
 use attestry_log::journal::JournalRecord;
 use attestry_proof::{cose::Subject, hash::Hash};
 use attestry_store::{
+    full::FullLedger,
     ledger::Ledger,
     legal::{ConcernedSubmission, ErasureRecord, persons::Dispute},
     portal::{DraftStatus, Drafts, PortalDraft},
@@ -21,13 +22,13 @@ use crate::ServiceError;
 /// Destroys keys, and with them everything that they encrypt.
 #[derive(Clone, Copy)]
 pub(crate) struct Destroyer<'a> {
-    pub ledger: &'a dyn Ledger,
+    pub ledger: &'a FullLedger,
     pub vault: &'a Vault,
 }
 
 impl Kernel {
     pub(crate) fn destroyer(&self) -> Destroyer<'_> {
-        Destroyer { ledger: &*self.ledger, vault: &self.vault }
+        Destroyer { ledger: &self.ledger, vault: &self.vault }
     }
 
     /// Runs `work` while no other legal hold is being placed on any node. Placing a hold and journaling an erasure both use

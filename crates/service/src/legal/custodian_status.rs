@@ -65,7 +65,7 @@ pub struct CustodianTold {
 }
 
 impl CustodianTold {
-    fn of(record: &CustodianRecord, messages: &HashMap<Uuid, MessageRecord>) -> Self {
+    pub(super) fn of(record: &CustodianRecord, messages: &HashMap<Uuid, MessageRecord>) -> Self {
         let letters: Vec<&MessageRecord> =
             record.letters.iter().filter_map(|id| messages.get(id)).collect();
         let in_state = |state| letters.iter().filter(move |letter| letter.state == state);

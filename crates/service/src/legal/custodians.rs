@@ -1,7 +1,7 @@
 //! Custodians: whoever a hold names is told by letter, reminded until they answer, and told when it
 //! ends. What they see of a hold is what they have to keep.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
 use attestry_export::people::custodian_keys;
 use attestry_policy::letters::{Blank, Occasion};
@@ -19,7 +19,7 @@ use attestry_store::{
         HoldRecord,
         custodians::{CustodianChange, CustodianRecord, NewCustodian, Reminded},
     },
-    notifications::outbox::{MessageRecord, MessageState, NewMessage, OutboxChange},
+    notifications::outbox::{MessageState, NewMessage, OutboxChange},
 };
 use uuid::Uuid;
 

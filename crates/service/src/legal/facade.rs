@@ -2,49 +2,36 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use attestry_api::legal::matters::{DocumentInfo, DocumentRole, ExposureRow, LetterRequest};
-use attestry_api::legal::organizations::{
-    OrganizationChange, OrganizationInfo, OrganizationsChanged,
-};
-use attestry_export::erasure::{Certificate, Findings};
 use attestry_log::Logged;
 use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
     payload::{
-        access::SessionMethod,
         case::{Concerned, Means},
         fields::Date,
-        hold::{Hold, HoldScope},
+        hold::HoldScope,
         key_event::RevocationReason,
         text::Passage,
     },
     size::LeafIndex,
 };
-use attestry_store::{
-    ledger::KeyRecord,
-    legal::{CaseRecord, ConcernedSubmission},
-    notifications::outbox::MessageRecord,
-};
+use attestry_store::{ledger::KeyRecord, legal::CaseRecord, notifications::outbox::MessageRecord};
 use chrono::{DateTime, Utc};
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
 use super::{
     cases::{
-        Answer, Arrival, AttachedFile, CaseAction, CaseOnBoard, CaseTold, FieldFault, FollowedCase,
-        FormField, NextStep, Notice, NoticeForm, NoticeReceived, OwnCase, PublicCase, StepTold,
-        YearOfCases, deletions::DeletionRequest, requester::Contractor,
+        Answer, Arrival, AttachedFile, CaseOnBoard, CaseTold, FieldFault, FollowedCase, FormField,
+        NextStep, Notice, NoticeForm, NoticeReceived, OwnCase, PublicCase, StepTold, YearOfCases,
     },
     holds::{HoldTold, Holds},
-    inventory::{Listing, Within},
     recipients::{RecipientTold, Removal, SeenTo},
     retention::RetentionTold,
     search::{ContentSearched, LookedFor, Searched},
 };
 use crate::{
     Service, ServiceError,
-    clearance::duplicates::CaseDuplicate,
     kernel::{access::Stated, setback},
     releases::uses::UseTold,
 };

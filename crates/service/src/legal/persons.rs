@@ -3,15 +3,10 @@
 //! It is an erasure like that of a submission, with the person's ID as its subject: ordered in the log, written to the
 //! journal, carried out by [`super::erase`], and carried out again when a restored backup brings something back.
 
-use std::{
-    collections::{BTreeSet, HashSet},
-    sync::Arc,
-};
+use std::{collections::BTreeSet, sync::Arc};
 
 use attestry_log::journal::JournalRecord;
-use attestry_proof::{
-    cose::Subject, hash::Hash, key::Thumbprint, payload::case::CaseState, size::LeafIndex,
-};
+use attestry_proof::{cose::Subject, key::Thumbprint, payload::case::CaseState, size::LeafIndex};
 use attestry_store::{
     ledger::{KeyRecord, Role},
     legal::{CaseRecord, ConcernedSubmission, ErasureRecord, OpenCase, persons::Dispute},

@@ -14,7 +14,7 @@ use super::{
     members::{link, link_in},
 };
 use crate::{
-    Service, ServiceError, boxed,
+    ServiceError, boxed,
     identity::{
         account_links::EMAIL_LINK_MINUTES, replace::RECOVERY_DAYS, wrapped_keys::NewWrappedKey,
     },

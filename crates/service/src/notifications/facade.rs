@@ -4,18 +4,10 @@ use attestry_connectors::{
     mail::Courier,
     webhook::{Caller, Reach},
 };
-use attestry_proof::hash::Hash;
-use attestry_store::ledger::{KeyRecord, Roles};
+use attestry_store::ledger::KeyRecord;
 
-use super::{
-    invitations::{Mode, Outcome},
-    outbox::Round,
-    webhooks::WebhookTold,
-};
-use crate::{
-    Service, ServiceError,
-    identity::{enroll::Invited, invitee::Invitee},
-};
+use super::{outbox::Round, webhooks::WebhookTold};
+use crate::{Service, ServiceError};
 
 delegate! {
     to notifications;

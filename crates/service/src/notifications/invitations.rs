@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 use super::{NotificationsService, invitation_text::invitation_text, outbox::Recipient};
 use crate::{
-    Service, ServiceError, boxed,
+    ServiceError, boxed,
     identity::{
         directory::{Person, Standing},
         enroll::Invited,

@@ -399,7 +399,8 @@ impl PortalService {
         limit: u32,
     ) -> Result<Vec<Draft>, ServiceError> {
         let mut drafts = Vec::new();
-        let (Some(person), Ok(store)) = (key.person, self.store()) else { return Ok(drafts) };
+        let Some(person) = key.person else { return Ok(drafts) };
+        let store = self.kernel.ledger.portal();
         while let Some(wanted) = limit.checked_sub(drafts.len() as u32).filter(|it| *it > 0) {
             let page = store.drafts(Drafts::WaitingFor(person), after, wanted).await?;
             let Some(last) = page.last() else { break };

@@ -166,7 +166,7 @@ impl PortalService {
 
     /// Records the events that new log entries cause, and destroys the originals of finished drafts. Idempotent.
     pub(crate) async fn follow_drafts(&self) -> Result<(), ServiceError> {
-        let Ok(store) = self.store() else { return Ok(()) };
+        let store = self.kernel.ledger.portal();
         let mut followed = self.followed.lock().await;
         let end = LeafIndex(self.kernel.log.head().size.0);
         if followed.until >= end && !followed.awaits_index {

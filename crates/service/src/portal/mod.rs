@@ -13,10 +13,7 @@ use std::sync::Arc;
 
 use attestry_platform::opaque::Opaque;
 use attestry_proof::size::LeafIndex;
-use attestry_store::{
-    ledger::KeyRecord,
-    portal::{AccountRecord, Portal},
-};
+use attestry_store::{ledger::KeyRecord, portal::AccountRecord};
 
 pub(crate) use self::accounts::revoke_all_accounts;
 pub use self::{
@@ -29,8 +26,8 @@ pub use crate::intake::draft_content::{
     Content, DRAFT_BYTES_MAX, DRAFT_FILES_MAX, DraftFile, Part,
 };
 use crate::{
-    ServiceError, identity::IdentityService, intake::IntakeService, kernel::Kernel,
-    legal::LegalService, notifications::NotificationsService,
+    identity::IdentityService, intake::IntakeService, kernel::Kernel, legal::LegalService,
+    notifications::NotificationsService,
 };
 
 /// Who asks about a draft.

@@ -1,7 +1,5 @@
 //! The registration operations of [`Service`]. Each is documented where it is implemented.
 
-use std::collections::BTreeMap;
-
 use attestry_log::Logged;
 use attestry_proof::{
     hash::Hash,
@@ -11,11 +9,7 @@ use attestry_store::ledger::{KeyRecord, SubmissionRecord};
 use uuid::Uuid;
 
 use super::attestations::AttestationsRefused;
-use super::interview::{
-    earlier::{Before, Newest},
-    questions::Interview,
-    remembered::Remembered,
-};
+use super::interview::earlier::{Before, Newest};
 use crate::{Service, ServiceError};
 
 delegate_detailed! {

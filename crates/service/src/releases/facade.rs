@@ -3,16 +3,9 @@
 use std::{io, sync::Arc};
 
 use attestry_proof::{
-    hash::Hash,
-    key::Thumbprint,
-    payload::{access::SessionMethod, consumer::Use},
-    release::Member,
-    size::LeafIndex,
+    hash::Hash, key::Thumbprint, payload::access::SessionMethod, release::Member, size::LeafIndex,
 };
-use attestry_store::{
-    ledger::KeyRecord,
-    releases::{ReleaseRecord, overview::Delivery},
-};
+use attestry_store::{ledger::KeyRecord, releases::ReleaseRecord};
 use bytes::Bytes;
 use futures_util::Stream;
 use uuid::Uuid;
@@ -20,14 +13,11 @@ use uuid::Uuid;
 use super::{
     ReleaseTold,
     agreements::{AgreementTold, Party},
-    contents::{Availability, MemberSummary},
     create::NewRelease,
     evidence::Download,
     links::{OpenedLink, ReleaseLink},
-    preview::Preview,
-    restriction::Restriction,
     uses::{Lineage, UseTold},
-    withdrawals::{Disposed, Withdrawal, Withdrawals},
+    withdrawals::{Withdrawal, Withdrawals},
     zip::ZipDownload,
 };
 use crate::{Service, ServiceError};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use attestry_lifecycle::Status;
 use attestry_policy::words::State;
-use attestry_proof::{hash::Hash, payload::withdrawal::Purpose, release::Member};
+use attestry_proof::payload::withdrawal::Purpose;
 use attestry_store::ledger::{KeyRecord, SubmissionRecord};
 use uuid::Uuid;
 

@@ -20,7 +20,6 @@ use super::{
     read::{self, index_of},
 };
 use crate::{
-    confidential::Confidential,
     db::{self, Pool},
     fence::Fence,
     identity::{people::People, sessions::Sessions},

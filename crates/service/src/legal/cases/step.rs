@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use attestry_platform::cause::Cause;
-use attestry_policy::{
-    takedown::{ActorFacts, Ground, Need, Refusal, Rules, State, Step, StepRefused},
-    words::{self, RoleSet},
+use attestry_policy::takedown::{
+    ActorFacts, Ground, Need, Refusal, Rules, State, Step, StepRefused,
 };
 use attestry_proof::{
     key::Thumbprint,
