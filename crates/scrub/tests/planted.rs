@@ -107,8 +107,6 @@ fn spots(text: &str) -> Vec<Spot> {
 /// Kinds of places that had the word already, and where it was not found exactly once.
 #[derive(Default)]
 struct Planted {
-    /// Only one in this many kinds is tried.
-    one_in: usize,
     kinds: BTreeSet<(String, [String; 3])>,
     missed: Vec<String>,
 }
@@ -123,8 +121,7 @@ impl Planted {
             let text = std::str::from_utf8(content).expect("UTF-8");
             let part: String = name.chars().filter(|c| !c.is_ascii_digit()).collect();
             for (range, key) in spots(text) {
-                let is_new = self.kinds.insert((part.clone(), key.clone()));
-                if !is_new || !self.kinds.len().is_multiple_of(self.one_in) {
+                if !self.kinds.insert((part.clone(), key.clone())) {
                     continue;
                 }
                 let mut all = entries.clone();
@@ -144,8 +141,8 @@ impl Planted {
 }
 
 /// Plants the word in a document made by hand and in files that programs wrote.
-fn check(parts: &[(&str, &str)], file: &str, others: &[&str], least: usize, one_in: usize) {
-    let (scanner, mut planted) = (looking(), Planted { one_in, ..Planted::default() });
+fn check(parts: &[(&str, &str)], file: &str, others: &[&str], least: usize) {
+    let (scanner, mut planted) = (looking(), Planted::default());
     planted.plant(&scanner, file, &by_hand(parts));
     for name in others {
         planted.plant(&scanner, name, &on_disk(name));
@@ -159,7 +156,25 @@ fn on_disk(name: &str) -> Entries {
     let bytes = std::fs::read(&path).unwrap_or_else(|e| panic!("{path}: {e}"));
     let mut entries = entries_of(&bytes);
     entries.retain(|(name, _)| is_xml(name) || name == "mimetype");
+    for (_, content) in entries.iter_mut().filter(|(name, _)| name.starts_with("word/styles")) {
+        *content = without_repeated_styles(std::str::from_utf8(content).expect("UTF-8")).into();
+    }
     entries
+}
+
+/// Word's default template has 800 KB of styles, which every scan would read again. This keeps the styles that have a new
+/// kind of place.
+fn without_repeated_styles(text: &str) -> String {
+    let kinds = |text: &str| BTreeSet::from_iter(spots(text).into_iter().map(|(_, kind)| kind));
+    let mut seen = BTreeSet::new();
+    let mut is_needed = |style: &&str| {
+        let known = seen.len();
+        seen.extend(kinds(style));
+        seen.len() > known || !style.ends_with("</w:style>")
+    };
+    let kept: String = text.split_inclusive("</w:style>").filter(&mut is_needed).collect();
+    assert_eq!(kinds(&kept), kinds(text));
+    kept
 }
 
 fn by_hand(parts: &[(&str, &str)]) -> Entries {
@@ -174,23 +189,25 @@ fn a_word_is_missed_where_it_is_not() {
     assert_eq!(spots("<a b='c'><d>e</d><!--f--></a>").len(), 3);
 }
 
-fn check_each_format(one_in: usize) {
+#[test]
+fn anywhere_in_a_document() {
     let documents = ["ooxml/hidden.docm", "ooxml/tracked.docx", "ooxml/office.docx"];
-    check(parts::DOCUMENT, "a.docx", &documents, 400, one_in);
+    check(parts::DOCUMENT, "a.docx", &documents, 400);
+}
+
+#[test]
+fn anywhere_in_a_workbook() {
     let workbooks = ["ooxml/hidden.xlsx", "ooxml/linked.xlsx", "ooxml/office.xlsx"];
-    check(parts::WORKBOOK, "a.xlsx", &workbooks, 500, one_in);
+    check(parts::WORKBOOK, "a.xlsx", &workbooks, 500);
+}
+
+#[test]
+fn anywhere_in_a_presentation() {
     let presentations = ["ooxml/hidden.pptx", "ooxml/office.pptx", "picture/cropped.pptx"];
-    check(parts::PRESENTATION, "a.pptx", &presentations, 500, one_in);
-    check(&[], "", &["legacy/text.odt", "legacy/sheet.ods", "legacy/slides.odp"], 500, one_in);
+    check(parts::PRESENTATION, "a.pptx", &presentations, 500);
 }
 
 #[test]
-fn in_a_sample_of_the_places_of_each_format() {
-    check_each_format(7);
-}
-
-#[test]
-#[ignore = "a long sweep; tests/run --deep"]
-fn anywhere_in_each_format() {
-    check_each_format(1);
+fn anywhere_in_an_opendocument_file() {
+    check(&[], "", &["legacy/text.odt", "legacy/sheet.ods", "legacy/slides.odp"], 500);
 }

@@ -527,7 +527,7 @@ mod tests {
     fn templates_and_code_use_every_message_and_no_other() {
         let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
         let folders = ["src", "templates"].map(|it| walkdir::WalkDir::new(root.join(it)));
-        let mut used = made();
+        let (mut used, known) = (made(), ids(Language::English));
         for entry in folders.into_iter().flatten().map(Result::unwrap) {
             let name = entry.file_name().to_string_lossy().into_owned();
             if ![".rs", ".html", ".js"].iter().any(|end| name.ends_with(end)) || name == "words.rs"
@@ -535,8 +535,7 @@ mod tests {
                 continue;
             }
             let text = std::fs::read_to_string(entry.path()).unwrap();
-            let known = ids(Language::English);
-            used.extend(known.into_iter().filter(|id| text.contains(&format!("\"{id}\""))));
+            used.extend(text.split('"').filter(|it| known.contains(*it)).map(str::to_owned));
             let in_scripts = text.split("say(\"view-").skip(1);
             used.extend(in_scripts.map(|rest| format!("view-{}", rest.split('"').next().unwrap())));
             for call in ["f.say(\"", "f.with(\""] {

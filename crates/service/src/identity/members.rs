@@ -10,7 +10,6 @@ use attestry_store::{
     ledger::{Invitation, KeyRecord},
 };
 use futures_util::future::try_join_all;
-use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 pub use super::profile::{PROFILE_TEXT_BYTES_MAX, PersonProfile};

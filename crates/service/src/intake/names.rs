@@ -169,7 +169,7 @@ mod tests {
     #[tokio::test]
     async fn the_model_is_not_asked_once_its_time_is_over() {
         for (time, is_over) in [(Duration::from_secs(3600), false), (Duration::ZERO, true)] {
-            let queue = super::super::beforehand::ScanQueue::new();
+            let queue = super::super::turns::ScanQueue::new();
             let turn = queue
                 .turn(crate::kernel::quotas::Holder::new("key", b"a key"), None)
                 .await

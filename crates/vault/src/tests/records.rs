@@ -87,7 +87,7 @@ async fn old_records_are_read_before_during_and_after_their_conversion() {
     ledger.record_manifest(&manifest).await.unwrap();
     let pending = sqlx::query("INSERT INTO unconverted SELECT DISTINCT subject FROM files");
     pending.execute(ledger.writer()).await.unwrap();
-    let store = ledger.confidential().unwrap();
+    let store: &dyn attestry_store::confidential::Confidential = &ledger;
     store.use_cipher(Arc::new(rig.vault.clone()));
 
     let require_readable = async || {
