@@ -247,6 +247,18 @@ async fn a_withdrawal_flags_the_copy_of_another_contractor_and_not_ones_own() {
 }
 
 #[tokio::test]
+async fn an_officer_whose_copy_a_later_case_erased_cannot_lift_the_ban() {
+    let it = Rivals::new().await;
+    let officer = it.server().person(&["contractor", "legal"], "carl@example.org").await;
+    let original = it.accepted(&it.ann, ("repo/memo.txt", MEMO)).await;
+    let copy = it.offer(&officer, ("repo/memo.txt", MEMO)).await.unwrap();
+    it.erase(&[original.id.to_string()]).await;
+    it.erase(&[copy.id.to_string()]).await;
+    it.lift(&officer, MEMO).await.status(403);
+    it.lift(&it.office.scene.first, MEMO).await.status(201);
+}
+
+#[tokio::test]
 async fn a_takedown_bans_the_work_and_not_what_every_repository_has() {
     let it = Rivals::new().await;
     let Rivals { office, ann, ben, .. } = &it;

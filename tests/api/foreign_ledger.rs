@@ -16,7 +16,8 @@ async fn work_is_cleared_released_and_withdrawn() {
     let scene = releases::Scene::on(start_on_foreign_ledger().await).await;
     assert!(scene.server.service.ledger().built_in().is_none());
     let (kept, withdrawn) = (scene.cleared().await, scene.cleared().await);
-    scene.create(&scene.server.admin, "1", "evaluation").await.status(201);
+    let admin = scene.server.member(&["admin"]).await;
+    scene.create(&admin, "1", "evaluation").await.status(201);
     let has = async |work: &Work| {
         let id = work.id.to_string();
         scene.content("1", None).await.keys().any(|name| name.contains(&id))
@@ -38,7 +39,7 @@ async fn work_is_found_held_erased_and_banned() {
     let found = search.by(officer).send().await.status(200).json()["found"].to_string();
     assert!([work.id, other.id].iter().all(|id| found.contains(&id.to_string())), "{found}");
 
-    let id = new_id();
+    let id = takedown::holds::matter_id();
     server.send(&hold(server, officer, id, hold_on(&[work.id])), officer).await.status(201);
     let covered = server.service.full_ledger().coverage().covered(id, 10).await.unwrap();
     assert_eq!(covered, [work.id]);

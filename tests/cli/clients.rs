@@ -10,7 +10,7 @@ const TOOLS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/.tools/venv/bin"
 /// A tool of the Python environment, run in the scene's directory.
 fn tool(scene: &Scene, name: &str) -> Command {
     let mut command = Command::new(Path::new(TOOLS).join(name));
-    command.current_dir(scene.directory.path()).env("PYTHONDONTWRITEBYTECODE", "1");
+    command.current_dir(scene.directory.path());
     command.env("PATH", format!("{TOOLS}:{}", std::env::var("PATH").unwrap()));
     command.env("PYTHONPATH", format!("{CLIENTS}:{}", scene.at("python")));
     command

@@ -25,7 +25,6 @@ impl Released {
     fn harness(&self, tool: &str) -> Value {
         let (root, scene) = (Path::new(env!("CARGO_MANIFEST_DIR")), &self.scene);
         let run = Command::new(root.join("tests/.tools/venv/bin/python"))
-            .arg("-B")
             .arg(root.join("tests/cli/harness.py"))
             .arg(tool)
             .arg(scene.directory.path())

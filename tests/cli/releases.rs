@@ -90,7 +90,7 @@ impl Released {
 pub fn python(script: &str, arguments: &[&Path]) -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut python = std::process::Command::new(root.join("tests/.tools/venv/bin/python"));
-    let run = python.arg("-B").arg(root.join("tests/cli").join(script)).args(arguments).output();
+    let run = python.arg(root.join("tests/cli").join(script)).args(arguments).output();
     let run = run.unwrap();
     assert!(run.status.success(), "{run:?}");
     String::from_utf8(run.stdout).unwrap()

@@ -46,6 +46,9 @@ def isolate() -> None:
     tools.extend_path()
     os.environ.setdefault("CARGO_TERM_COLOR", "never")
     os.environ.update(ATTESTRY_MODEL_DIR=str(TOOLS / "no-model"), XDG_STATE_HOME=str(TOOLS / "state"))
+    # Without a cache, each of the tests' Python processes would compile everything that it imports.
+    os.environ["PYTHONPYCACHEPREFIX"] = str(TOOLS / "bytecode")
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     login = ("ATTESTRY_SERVER", "ATTESTRY_KEY", "ATTESTRY_LOGIN")
     for name in (*login, "TEST_BROWSER_MODULE", "TEST_ENGINE", "UPDATE_GENERATED"):
         os.environ.pop(name, None)
@@ -53,7 +56,7 @@ def isolate() -> None:
 
 def perform(arguments: argparse.Namespace, groups: list[str]) -> int:
     TOOLS.mkdir(exist_ok=True)
-    checks, run = Checks(), Run(slots=max(2, CORES // 2))
+    checks, run = Checks(), Run(slots=max(3, CORES // 2))
     run.say("Building. The first build takes several minutes.")
     if arguments.quick:
         run.perform(checks.quick())

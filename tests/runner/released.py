@@ -57,4 +57,4 @@ def build(context: Context, commit: str) -> None:
 
 def journey(context: Context, commit: str) -> None:
     script = ROOT / "tests/compat/journey.py"
-    context.run(VENV / "python", "-B", script, kept(commit), PROGRAM, str(FORMAT_VERSIONS[commit]))
+    context.run(VENV / "python", script, kept(commit), PROGRAM, str(FORMAT_VERSIONS[commit]))

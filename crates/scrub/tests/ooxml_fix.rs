@@ -363,5 +363,5 @@ fn libraries_load_the_copies() {
     let paths = copies(&folder);
     let tools = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/.tools/venv/bin/python");
     let script = folder_of_files().join("load.py");
-    run(Command::new(tools).arg("-B").arg(script).args(&paths));
+    run(Command::new(tools).arg(script).args(&paths));
 }

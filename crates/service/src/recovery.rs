@@ -22,11 +22,7 @@ use attestry_proof::{
     payload::{Announcement, Payload, fields::Digest, genesis::Genesis, succession::Succession},
     size::LeafIndex,
 };
-use attestry_store::{
-    full::FullLedger,
-    identity::sessions::SessionMethod,
-    ledger::{Candidate, Ledger},
-};
+use attestry_store::{full::FullLedger, identity::sessions::SessionMethod, ledger::Candidate};
 use chrono::{DateTime, Utc};
 
 use self::journal::Sorted;

@@ -1,4 +1,4 @@
-//! The audit operations of [`Service`]. Each is documented where it is implemented.
+//! The methods of [`Service`] that forward to the audit domain, where each is documented.
 
 use std::{io, sync::Arc};
 

@@ -1,4 +1,4 @@
-//! The clearance operations of [`Service`]. Each is documented where it is implemented.
+//! The methods of [`Service`] that forward to the clearance domain, where each is documented.
 
 use attestry_proof::hash::Hash;
 use attestry_store::ledger::{KeyRecord, PurposeSet};

@@ -15,7 +15,7 @@ use attestry_proof::{
     size::LeafIndex,
 };
 use attestry_store::{
-    identity::governance::{ApprovalRequest, Governance},
+    identity::governance::ApprovalRequest,
     ledger::{KeyRecord, Precondition, Roles},
 };
 use uuid::Uuid;

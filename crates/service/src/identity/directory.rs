@@ -8,7 +8,7 @@ use std::collections::{BTreeSet, HashMap};
 use attestry_proof::{hash::Hash, key::Thumbprint};
 use attestry_scrub::spellings;
 use attestry_store::{
-    identity::directory::{Directory, SealedPerson},
+    identity::directory::SealedPerson,
     ledger::{KeyRecord, Role, Roles},
 };
 use attestry_vault::{KeysError, VaultError};

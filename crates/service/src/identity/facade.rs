@@ -1,4 +1,4 @@
-//! The identity operations of [`Service`]. Each is documented where it is implemented.
+//! The methods of [`Service`] that forward to the identity domain, where each is documented.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

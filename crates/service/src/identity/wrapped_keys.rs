@@ -9,10 +9,7 @@ use attestry_proof::{
     hash::Hash,
     key::{PublicKey, Thumbprint},
 };
-use attestry_store::{
-    identity::accounts::{Accounts, WrappedKeyRecord},
-    ledger::KeyRecord,
-};
+use attestry_store::{identity::accounts::WrappedKeyRecord, ledger::KeyRecord};
 use attestry_vault::{KeysError, VaultError};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde::{Deserialize, Serialize};

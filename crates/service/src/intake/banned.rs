@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use attestry_proof::{hash::Hash, payload::flags::Flag};
-use attestry_store::clearance::duplicates::{Ban, Duplicates};
+use attestry_store::clearance::duplicates::Ban;
 use attestry_vault::SubmissionKey;
 use uuid::Uuid;
 

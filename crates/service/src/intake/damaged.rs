@@ -20,7 +20,7 @@ pub(super) fn skip_damaged(
     Ok(())
 }
 
-/// `fsck` finds what is damaged; later entries do not wait for that.
+/// Logs the damage, which `fsck` reports in detail. Indexing continues with the next entry.
 pub(super) fn report_damaged(submission: Uuid, index: LeafIndex, error: &ServiceError) {
     tracing::error!(%submission, %index, %error, "could not be indexed for search");
 }

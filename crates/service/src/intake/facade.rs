@@ -1,4 +1,4 @@
-//! The intake operations of [`Service`]. Each is documented where it is implemented.
+//! The methods of [`Service`] that forward to the intake domain, where each is documented.
 
 use std::sync::Arc;
 

@@ -4,7 +4,7 @@ use std::{io, sync::Arc};
 
 use attestry_proof::hash::Hash;
 use attestry_scrub::{Limits, Sheet, SheetsError, ocr::Ocr};
-use attestry_store::legal::search::{Attempts, Term};
+use attestry_store::legal::search::Term;
 use attestry_vault::{Vault, VaultError};
 use attestry_worker::{Error, Failure, Files, InMemory, Job, Lane, Model, Rules, Workers};
 use bytes::Bytes;

@@ -7,7 +7,7 @@ use uuid::Uuid;
 
 use crate::kernel::own_ids::own_id;
 
-/// Whose key the terms are made with: that of an id nobody has.
+/// The reserved ID whose encryption key makes the fingerprints.
 pub(crate) const TERMS: Uuid = own_id(*b"attestry-termsv1");
 
 /// Half of a fingerprint is more than enough to tell terms apart, and halves the table.

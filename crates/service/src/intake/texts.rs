@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, sync::atomic::Ordering};
 
 use attestry_proof::hash::Hash;
 use attestry_scrub::Transcript;
-use attestry_store::legal::search::{FileSketch, TextTerms, Texts};
+use attestry_store::legal::search::{FileSketch, TextTerms};
 use attestry_vault::KeysError;
 use attestry_worker::{InMemory, Lane};
 use foldhash::{HashSet, HashSetExt as _};

@@ -14,19 +14,19 @@ use crate::{
     kernel::{limiter::Limiter, quotas::Holder},
 };
 
-/// Longest time to wait for a place.
+/// The longest wait in the queue.
 pub(super) const WAIT_MAX: Duration = Duration::from_secs(60);
 
-/// The most that one request may hold.
+/// The most memory that one request may reserve.
 pub(super) const BODY_MIB_MAX: u32 = 64;
 
-/// Why nothing is searched now.
+/// Why a scan cannot start now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Busy {
-    /// An earlier search for the same key goes on.
+    /// The same person's previous scan is still running.
     #[error("your previous scan is still running; try again in a minute")]
     Yours,
-    /// Others were first, for too long.
+    /// The wait behind other people's scans timed out.
     #[error("the scanner is busy; try again in a minute")]
     Others,
 }
@@ -34,13 +34,13 @@ pub enum Busy {
 /// The right to one scan. It reserves memory before the files arrive, and a scanner only once they have.
 pub struct Turn {
     _memory: OwnedSemaphorePermit,
-    _searching: Searching,
+    _running: Running,
     scanners: Limiter,
     scanner: Option<OwnedSemaphorePermit>,
 }
 
 impl Turn {
-    /// Waits in a process-wide queue. [`crate::Service::scan_turn`] uses the queue of one service instead.
+    /// Waits in a process-wide queue. `IntakeService::scan_turn` uses the queue of one service instead.
     ///
     /// # Errors
     /// [`Busy`].
@@ -77,26 +77,26 @@ impl ScanQueue {
         if !self.holders.lock().unwrap_or_else(PoisonError::into_inner).insert(holder) {
             return Err(Busy::Yours);
         }
-        let searching = Searching { holder, holders: Arc::clone(&self.holders) };
+        let running = Running { holder, holders: Arc::clone(&self.holders) };
         let mib = bytes.and_then(|bytes| u32::try_from(bytes.div_ceil(1 << 20)).ok());
         let mib = mib.unwrap_or(BODY_MIB_MAX).clamp(1, BODY_MIB_MAX);
         let memory = self.memory.acquire_within(mib, WAIT_MAX).await.ok_or(Busy::Others)?;
         Ok(Turn {
             _memory: memory,
-            _searching: searching,
+            _running: running,
             scanners: self.scanners.clone(),
             scanner: None,
         })
     }
 }
 
-/// Notes that a person's files are scanned, until it is dropped.
-pub(super) struct Searching {
+/// Marks a person's scan as running, until it is dropped.
+struct Running {
     holder: Holder,
     holders: Arc<Mutex<BTreeSet<Holder>>>,
 }
 
-impl Drop for Searching {
+impl Drop for Running {
     fn drop(&mut self) {
         self.holders.lock().unwrap_or_else(PoisonError::into_inner).remove(&self.holder);
     }

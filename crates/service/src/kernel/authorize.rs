@@ -1,5 +1,4 @@
-//! Who may do what: facts about caller and thing are put before the rules in force. Nothing is
-//! allowed that no rule allows.
+//! Authorization: evaluates the access policy for a caller, an action and a resource. The default is to deny.
 
 pub use attestry_policy::access::Action;
 use attestry_policy::{
@@ -17,7 +16,7 @@ pub use super::refusal::Refusal;
 use super::{Kernel, refusal::NEAREST_RULES, restrictions::without_staff_roles};
 use crate::ServiceError;
 
-/// What something is done to.
+/// The resource of a request.
 #[derive(Clone, Copy, Debug)]
 pub enum Thing<'a> {
     /// The log.
@@ -28,13 +27,12 @@ pub enum Thing<'a> {
     Key(&'a KeyRecord),
     /// A submission, with the key that owns it.
     Submission(&'a SubmissionRecord, &'a KeyRecord),
-    /// A submission that the caller begins, or goes on with: the transaction that writes holds the
-    /// caller to it.
+    /// A submission that the caller creates or continues. The transaction that writes checks that it is the caller's.
     OwnSubmission(Uuid),
 }
 
 impl Kernel {
-    /// Allows the action if the rules in force do.
+    /// Checks that the current policy permits the action.
     ///
     /// # Errors
     /// [`ServiceError::Forbidden`], naming the rules that decided.
@@ -70,7 +68,7 @@ impl Kernel {
             return Ok(());
         }
         let rules = decision.deciding.iter().map(|id| id.as_str().to_owned()).collect();
-        let says = gist(policies.engine(), &decision);
+        let says = explanation(policies.engine(), &decision);
         let bundle = policies.digest();
         Err(ServiceError::Forbidden(Box::new(Refusal { action, bundle, rules, says })))
     }
@@ -143,12 +141,12 @@ fn member<'a>(key: &'a KeyRecord, text: &'a mut [u8; Hyphenated::LENGTH]) -> Mem
     }
 }
 
-/// The key's roles in the words of the rules. A word they do not know gives nothing.
+/// The key's roles as the policy names them. An unknown role is left out.
 pub(crate) fn roles(key: &KeyRecord) -> RoleSet {
     key.roles.as_slice().iter().filter_map(|role| words::Role::parse(role.as_str())).collect()
 }
 
-fn gist(engine: &attestry_policy::engine::PolicyEngine, decision: &Decision) -> String {
+fn explanation(engine: &attestry_policy::engine::PolicyEngine, decision: &Decision) -> String {
     let says = |ids: &[attestry_policy::engine::PolicyId]| -> Vec<String> {
         ids.iter().filter_map(|id| engine.rule(id)?.says.as_deref().map(str::to_owned)).collect()
     };

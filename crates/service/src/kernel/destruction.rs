@@ -8,7 +8,6 @@ use attestry_log::journal::JournalRecord;
 use attestry_proof::{cose::Subject, hash::Hash};
 use attestry_store::{
     full::FullLedger,
-    ledger::Ledger,
     legal::{ConcernedSubmission, ErasureRecord, persons::Dispute},
     portal::{DraftStatus, Drafts, PortalDraft},
 };

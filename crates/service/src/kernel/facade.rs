@@ -1,4 +1,4 @@
-//! The kernel operations of [`Service`]. Each is documented where it is implemented.
+//! The methods of [`Service`] that forward to the kernel domain, where each is documented.
 
 use std::sync::Arc;
 

@@ -51,7 +51,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::{limiter::Limiter, policies::Policies, sync::Mutex};
 
-/// Keys kept at hand; a stale one is noticed inside the batch's transaction.
+/// The size of the cache of signing keys. A batch's transaction detects a stale entry.
 const KEYS_CACHED: NonZeroUsize = NonZeroUsize::new(4096).unwrap();
 
 /// The shared kernel. It depends on no domain.
@@ -148,7 +148,7 @@ impl Kernel {
         self.closing.is_cancelled()
     }
 
-    /// SHA-256 of an invitation code: all that is kept of it.
+    /// The SHA-256 hash of an invitation code. The code itself is not stored.
     pub(crate) fn code_digest(code: &str) -> Hash {
         Hash::of_parts(&[b"attestry/invitation/v1", code.as_bytes()])
     }

@@ -12,21 +12,21 @@ pub const STORAGE_RULE: &str = "quota-storage";
 /// Introduces the rules that came closest, if none allowed a request.
 pub(super) const NEAREST_RULES: &str = "no rule allows it in this case; relevant rules: ";
 
-/// Why something was refused, for whoever asked.
+/// Why a request was denied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refusal {
-    /// What was asked.
+    /// The requested action.
     pub action: Action,
-    /// Digest of the bundle that it was decided by.
+    /// The digest of the policy bundle that decided.
     pub bundle: Hash,
     /// Names of the rules that decided.
     pub rules: Vec<String>,
-    /// What they say, and where nothing allowed it, what would have.
+    /// Their descriptions or, if no rule permitted the action, those of the closest rules.
     pub says: String,
 }
 
 impl Refusal {
-    /// What the rules say, without our introduction.
+    /// The rules' descriptions, without the introduction.
     pub(crate) fn rule_text(&self) -> &str {
         self.says.strip_prefix(NEAREST_RULES).unwrap_or(&self.says)
     }

@@ -10,27 +10,27 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-/// How far somebody whom a hold names was reached.
+/// The status of a custodian's hold notice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reached {
-    /// Nobody wrote to them: no address is known.
+    /// No notice was sent, because the custodian has no known address.
     NoAddress,
-    /// Nobody wrote to them: the policies have no letter for it.
+    /// No notice was sent, because the policies have no template for it.
     NoLetter,
-    /// A letter waits for a server that takes it.
+    /// The notice is queued.
     Waiting,
-    /// No server took any letter.
+    /// Every delivery failed.
     NotDelivered,
-    /// A server took a letter.
+    /// A mail server accepted the notice.
     Told,
-    /// They did not answer, and are not reminded any more.
+    /// The reminders ended without an acknowledgment.
     Unanswered,
-    /// They say that they keep what they have.
+    /// The custodian acknowledged the hold.
     Acknowledged,
 }
 
 impl Reached {
-    /// The word for it.
+    /// The value in the API.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -45,22 +45,22 @@ impl Reached {
     }
 }
 
-/// Somebody whom a hold names.
+/// A custodian of a hold, with the status of their notice.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CustodianTold {
     /// Their key.
     pub key: Thumbprint,
-    /// How far they were reached.
+    /// The status of their notice.
     pub reached: Reached,
-    /// When a server took the first letter to them, Unix seconds.
+    /// When a mail server accepted the first notice, in Unix seconds.
     pub told_at: Option<i64>,
-    /// How many reminders a server took.
+    /// How many reminders were sent.
     pub reminded: u32,
-    /// When they are reminded next, Unix seconds.
+    /// When the next reminder is due, in Unix seconds.
     pub next_reminder: Option<i64>,
-    /// When the reminders ended without an answer, Unix seconds.
+    /// When the reminders ended without an acknowledgment, in Unix seconds.
     pub unanswered_at: Option<i64>,
-    /// The statement by which they acknowledged, and when, Unix seconds.
+    /// The position of their acknowledgment, and its time in Unix seconds.
     pub acknowledged: Option<(LeafIndex, i64)>,
 }
 

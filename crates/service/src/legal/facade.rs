@@ -1,4 +1,4 @@
-//! The legal operations of [`Service`]. Each is documented where it is implemented.
+//! The methods of [`Service`] that forward to the legal domain, where each is documented.
 
 use std::{collections::BTreeMap, sync::Arc};
 

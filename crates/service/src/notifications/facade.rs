@@ -1,4 +1,4 @@
-//! The notifications operations of [`Service`]. Each is documented where it is implemented.
+//! The methods of [`Service`] that forward to the notifications domain, where each is documented.
 
 use attestry_connectors::{
     mail::Courier,

@@ -9,11 +9,7 @@ use attestry_proof::{
         governance::AdminEvent,
     },
 };
-use attestry_store::{
-    full::FullLedger,
-    ledger::{KeyRecord, Ledger},
-    portal::AccountRecord,
-};
+use attestry_store::{full::FullLedger, ledger::KeyRecord, portal::AccountRecord};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use uuid::Uuid;
 

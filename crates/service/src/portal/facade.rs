@@ -1,1 +1,1 @@
-//! The portal operations of [`Service`]. Each is documented where it is implemented.
+//! The methods of [`Service`] that forward to the portal domain, where each is documented.

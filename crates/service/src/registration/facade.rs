@@ -1,4 +1,4 @@
-//! The registration operations of [`Service`]. Each is documented where it is implemented.
+//! The methods of [`Service`] that forward to the registration domain, where each is documented.
 
 use attestry_log::Logged;
 use attestry_proof::{

@@ -1,4 +1,4 @@
-//! The releases operations of [`Service`]. Each is documented where it is implemented.
+//! The methods of [`Service`] that forward to the releases domain, where each is documented.
 
 use std::{io, sync::Arc};
 

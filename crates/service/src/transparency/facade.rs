@@ -1,4 +1,4 @@
-//! The transparency operations of [`Service`]. Each is documented where it is implemented.
+//! The methods of [`Service`] that forward to the transparency domain, where each is documented.
 
 use std::sync::Arc;
 

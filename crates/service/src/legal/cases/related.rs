@@ -149,12 +149,11 @@ impl LegalService {
         let mut interested = Vec::from_iter(holders.into_iter().map(|(holder, _)| holder));
         interested.extend(self.concerned_by(record).await?.iter().map(|it| it.submission));
         let mut is_own = self.owns_any(caller, &interested).await?;
-        if case != ban.case {
-            let owners = self.kernel.journal_facts().await?.owners_of_banned(ban.fingerprint);
-            for owner in owners {
-                if let Some(owner) = self.kernel.ledger.key(owner).await? {
-                    is_own |= self.kernel.is_same_person(caller, &owner).await?;
-                }
+        // A ban names only its first case, so only the journal knows whose copies later cases erased.
+        let owners = self.kernel.journal_facts().await?.owners_of_banned(ban.fingerprint);
+        for owner in owners {
+            if let Some(owner) = self.kernel.ledger.key(owner).await? {
+                is_own |= self.kernel.is_same_person(caller, &owner).await?;
             }
         }
         if is_own {

@@ -5,7 +5,7 @@ use attestry_log::LogError;
 use attestry_proof::payload::case::{CaseChannel, CaseState};
 use attestry_store::{
     ledger::SubmissionRecord,
-    legal::{CaseRecord, ConcernedSubmission, inventory::Inventory},
+    legal::{CaseRecord, ConcernedSubmission},
 };
 use uuid::Uuid;
 
