@@ -2,7 +2,10 @@
 
 use std::process::ExitCode;
 
-use attestry_api::identity::programs::{MemberInfo, OpenRequest};
+use attestry_api::{
+    identity::programs::{MemberInfo, OpenRequest},
+    intake::submissions::SubmissionShown,
+};
 use attestry_proof::key::Thumbprint;
 use attestry_sdk::members::sign_own;
 use reqwest::Method;
@@ -305,21 +308,21 @@ fn originals(arguments: &OriginalsArguments, output: &Output) -> Result<ExitCode
 }
 
 fn work(arguments: &WorkArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let work = block_on(async {
-        arguments.caller.connect().await?.work_list(&arguments.name, &arguments.show).await
-    })?;
+    let path = format!("/api/v1/programs/{}/submissions?show={}", arguments.name, arguments.show);
+    let work: Vec<SubmissionShown> =
+        block_on(async { arguments.caller.connect().await?.get_signed(&path).await })?;
     if work.is_empty() {
         output.line(match arguments.show.as_str() {
             "all" => "no submissions".to_owned(),
             shown => format!("no submissions are {shown}; --show all lists every one"),
         });
     }
-    for submission in &work {
+    for shown in &work {
         output.line(format_args!(
             "{}  {:<10} created at entry {}",
-            submission.id,
-            super::flags::status(&submission.state),
-            submission.opened_index
+            shown.submission.id,
+            super::flags::status(shown.current_status()),
+            shown.submission.opened_index
         ));
     }
     output.json(&serde_json::json!({ "program": arguments.name, "submissions": work }));

@@ -41,8 +41,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         Ok((shown, flags))
     })?;
     let found = &shown.submission;
-    // An earlier service sends no status.
-    let status = if shown.status.is_empty() { &found.state } else { &shown.status };
+    let status = shown.current_status();
     output.line(format_args!("submission {}: {status}", found.id));
     // A new hold is in force before the decisions that end the clearance.
     let cleared_for = if status == "held" { &Vec::new() } else { &found.cleared_for };
@@ -52,8 +51,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         ("missing", &found.missing),
     ] {
         if !values.is_empty()
-            && (label != "missing"
-                || !["lost", "erasing", "erased", "withdrawn"].contains(&status.as_str()))
+            && (label != "missing" || !["lost", "erasing", "erased", "withdrawn"].contains(&status))
         {
             output.line(format_args!("  {label}: {}", values.join(", ")));
         }

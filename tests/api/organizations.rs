@@ -338,6 +338,24 @@ async fn excluded_work_is_neither_cleared_nor_released_until_the_exclusion_is_li
 }
 
 #[tokio::test]
+async fn an_exclusion_covers_work_declared_with_the_legal_form_first() {
+    let office = Office::on(Server::start().await).await;
+    let (server, owner, officer) = (&office.scene.server, &office.scene.owner, &office.scene.first);
+    let earlier = work(server, owner, "SARL Lumivert", Value::Null, "").await;
+    office.accept(&earlier, owner).await;
+    let exclude = json!([{ "name": "Lumivert SARL", "excluded": true }]);
+    let changed = change(server, officer, exclude).await.status(200).json();
+    assert_eq!(changed["matches"][0]["submission"], json!(earlier.id), "{changed}");
+    let later = work(server, owner, "N.V. Lumivert", Value::Null, "").await;
+    office.accept(&later, owner).await;
+    server.settle().await;
+    assert!(!office.is_cleared(&later).await);
+    let admin = server.person(&["admin"], "admin@example.org").await;
+    let body = json!({ "version": "1", "purpose": "evaluation" });
+    server.post("/api/v1/programs/pilot/releases").json(&body).by(&admin).send().await.status(409);
+}
+
+#[tokio::test]
 async fn the_same_work_is_excluded_under_other_answers() {
     let office = Office::on(Server::start().await).await;
     let (server, owner, officer) = (&office.scene.server, &office.scene.owner, &office.scene.first);

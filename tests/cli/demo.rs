@@ -116,6 +116,12 @@ fn work_is_in_every_state(url: &str, data: &Path) {
     let submissions = listed["submissions"].as_array().unwrap();
     assert!(submissions.iter().any(|it| it["withdrawn"] == true), "{listed}");
     assert_eq!(submissions.len(), 18, "{listed}");
+    let is_withdrawn = |it: &&serde_json::Value| it["withdrawn"] == true && it["state"] != "erased";
+    assert!(
+        submissions.iter().filter(is_withdrawn).all(|it| it["status"] == "withdrawn"),
+        "{listed}"
+    );
+    assert!(submissions.iter().all(|it| it["status"].as_str().is_some_and(|it| !it.is_empty())));
     for state in "received attested sent-back reviewed cleared quarantined erased".split(' ') {
         assert!(submissions.iter().any(|it| it["state"] == state), "{state}: {listed}");
     }

@@ -228,6 +228,24 @@ fn an_erased_file_is_followed_up_and_its_contractor_cannot_lift_the_ban() {
     scene.run("lena", &lift).exits(DONE);
 }
 
+#[test]
+fn the_ban_of_a_lost_case_is_lifted_only_in_its_program_and_not_by_the_submitter_of_a_lost_copy() {
+    let (scene, [own, _]) = office();
+    scene.enroll("carl-officer", &scene.invite_person("operations", "legal", "carl"));
+    scene.join("main", "legal", "max");
+    backup(&scene, &[]);
+    let file = scene.path(&format!("release/submissions/{own}/deliverable/work/large.bin"));
+    fs::copy(&file, scene.path("work/large.bin")).unwrap();
+    fs::remove_dir_all(scene.path("carl")).unwrap();
+    scene.submission_of("carl");
+    erase(&scene, &format!("{own}:{}", attestry_proof::hash::Hash::of(&fs::read(&file).unwrap())));
+    let (scene, _) = after_loss(scene, &[], &SECOND);
+    let lift = ["ban", "lift", file.to_str().unwrap(), "--reason", "It is a template."];
+    assert!(scene.run("carl-officer", &lift).exits(REFUSED).stdout.contains("another officer"));
+    assert!(scene.run("max", &lift).exits(REFUSED).stdout.contains("ban by your program"));
+    scene.run("lena", &lift).exits(DONE);
+}
+
 /// Erases a file of the version that release 2.0 has.
 fn erase_file_of_lost_version(scene: &Scene, id: &str) {
     let file = scene.path(&format!("lost/submissions/{id}/deliverable/work/added.bin"));

@@ -4,9 +4,9 @@
 use std::{collections::BTreeSet, sync::LazyLock};
 
 use attestry_proof::{hash::Hash, payload::codes::Country};
-use attestry_scrub::spellings;
+use attestry_scrub::{is_ordinary_word, spellings};
 pub use attestry_vocabulary::legal_forms::UNSPACED_FORMS;
-use attestry_vocabulary::legal_forms::{KEY, used_for};
+use attestry_vocabulary::legal_forms::{KEY, PREFIX, SUFFIX, used_for};
 use unicode_normalization::{UnicodeNormalization as _, char::is_combining_mark};
 
 /// The legal forms that a key leaves out, without case, punctuation and spaces.
@@ -147,6 +147,45 @@ pub fn keys(name: &str) -> BTreeSet<String> {
     OrganizationName::parse(name).keys()
 }
 
+/// The keys of a name, and those that it has with any other legal form.
+///
+/// A key keeps a form that precedes the name, and a few that follow it. Stored keys cannot change, so an exclusion is compared
+/// with each of these variants instead.
+#[must_use]
+pub fn keys_with_any_form(name: &str) -> BTreeSet<String> {
+    /// A shorter name could join a form to make another name, as `Turn` and `SA` would.
+    const LETTERS_MIN: usize = 5;
+    static PREFIXES: LazyLock<BTreeSet<String>> =
+        LazyLock::new(|| used_for(PREFIX).map(plain).collect());
+    static SUFFIXES: LazyLock<BTreeSet<String>> =
+        LazyLock::new(|| &used_for(SUFFIX).map(plain).collect::<BTreeSet<_>>() - &LEGAL_FORMS);
+
+    let words = OrganizationName::parse(name).words;
+    let is_in =
+        |forms: &BTreeSet<String>, words: &[String]| forms.contains(&plain(&words.concat()));
+    let start = (1..words.len()).rfind(|end| is_in(&PREFIXES, &words[..*end])).unwrap_or(0);
+    let end = (start + 1..words.len()).find(|start| is_in(&SUFFIXES, &words[*start..]));
+    let bare = match &words[start..end.unwrap_or(words.len())] {
+        // `NV Energy` is not `Energy`.
+        [word] if start > 0 && is_ordinary_word(&word.to_lowercase()) => &words[..],
+        bare => bare,
+    };
+    let mut all = BTreeSet::from_iter(keys_of(&words));
+    for key in keys_of(bare) {
+        all.extend(
+            SUFFIXES
+                .iter()
+                .filter(|_| key.chars().count() >= LETTERS_MIN)
+                .map(|form| format!("{key}{form}")),
+        );
+        let prefixes =
+            PREFIXES.iter().filter(|form| form.len() > 3 || key.chars().count() >= LETTERS_MIN);
+        all.extend(prefixes.map(|form| format!("{form}{key}")));
+        all.insert(key);
+    }
+    all
+}
+
 /// Words after a name that say which part of the organization is meant, as keys.
 pub static QUALIFIERS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
     let countries = Country::all().flat_map(|it| [it.english, it.german]);
@@ -208,6 +247,41 @@ mod tests {
             );
         }
         assert!(keys(" - & ").is_empty());
+    }
+
+    #[test]
+    fn an_exclusion_covers_a_name_with_any_legal_form_on_either_side() {
+        let covers = |name, answer| !keys_with_any_form(name).is_disjoint(&declared_keys(answer));
+        let names = [
+            "Lumivert",
+            "Lumivert SARL",
+            "SARL Lumivert",
+            "S.A.R.L. Lumivert",
+            "N.V. Lumivert",
+            "Lumivert, NV",
+            "SAS Lumivert",
+            "PT Lumivert",
+            "PT Lumivert Tbk",
+            "OOO «Lumivert»",
+            "Lumivert BVBA",
+            "Lumivert V.O.F.",
+            "Lumivert Ltée",
+            "Oy Lumivert Ab",
+        ];
+        for name in names {
+            for answer in names {
+                assert!(covers(name, answer), "{name} and {answer}");
+            }
+        }
+        assert!(covers("Orv", "SARL Orv") && covers("NV Energy", "NV Energy, Inc."));
+        for (name, answer) in [
+            ("Turn", "Saturn"),
+            ("NV Energy", "Energy Ltd"),
+            ("SAS", "SARL"),
+            ("Lumivert", "SARL Corvane"),
+        ] {
+            assert!(!covers(name, answer), "{name} and {answer}");
+        }
     }
 
     /// The forms that release 0.1.3 (b1bc309) leaves out of keys, copied from its source.

@@ -15,6 +15,8 @@ pub const EVIDENCE: u8 = 1 << 3;
 pub const WORD_LIST: u8 = 1 << 4;
 /// The scanner reports a company even if only ordinary words precede the form.
 pub const CERTAIN: u8 = 1 << 5;
+/// The form can also precede a name, as in `SARL Dupont` and `PT Astra`.
+pub const PREFIX: u8 = 1 << 6;
 
 const USUAL: u8 = KEY | DENY_LIST | SUFFIX | EVIDENCE | WORD_LIST;
 
@@ -30,6 +32,7 @@ const FORMS: &[(u8, &[&str])] = &[
     ]),
     // Keys of earlier releases keep these as part of the name.
     (USUAL & !KEY, &["Ltée", "VOF", "Zrt"]),
+    (DENY_LIST | SUFFIX, &["BVBA", "EURL", "SASU", "SPRL", "Tbk"]),
     // Without punctuation these are also names or initials, so `Acme, SAS` in a deny list is two terms.
     ((USUAL & !DENY_LIST) | CERTAIN, &["AB"]),
     (USUAL & !DENY_LIST, &["A/S", "a.s", "ApS", "AS", "ASA", "CIC", "e.V", "eG", "S.A.S", "S.p.A", "SAS", "SE", "SpA", "UG"]),
@@ -46,6 +49,10 @@ const FORMS: &[(u8, &[&str])] = &[
     (KEY | WORD_LIST, &["Company"]),
     (WORD_LIST, &["EI"]),
     (DENY_LIST, &["N.A", "P.C"]),
+    (PREFIX, &[
+        "AB", "AO", "AS", "ASBL", "BV", "BVBA", "CV", "EURL", "NV", "OAO", "OOO", "Oy", "PAO", "PT", "SA", "SARL", "SAS", "SASU",
+        "SCI", "SIA", "SNC", "SPRL", "UAB", "VOF", "ZAO",
+    ]),
 ];
 
 /// The forms that are joined to a name without a space, separated by spaces. Keys leave them out, as with [`KEY`].

@@ -47,6 +47,14 @@ pub struct SubmissionShown {
     pub further_statuses: Vec<String>,
 }
 
+impl SubmissionShown {
+    /// Its status, or its state if an earlier service sent no status.
+    #[must_use]
+    pub fn current_status(&self) -> &str {
+        if self.status.is_empty() { &self.submission.state } else { &self.status }
+    }
+}
+
 /// A manifest whose files are stored.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct ManifestInfo {

@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::sync::LazyLock;
 
 use aho_corasick::AhoCorasick;
-use attestry_vocabulary::legal_forms::DENY_LIST;
+use attestry_vocabulary::legal_forms::{DENY_LIST, SUFFIX, used_for};
 use sha2::{Digest as _, Sha256};
 
 use super::legal_forms::folded_forms;
@@ -28,6 +28,17 @@ pub(crate) const INSIDE_FROM: usize = 7;
 fn is_name_suffix(word: &str) -> bool {
     static FORMS: LazyLock<HashSet<String>> = LazyLock::new(|| folded_forms(DENY_LIST));
     FORMS.contains(word) || matches!(word, "jr" | "sr")
+}
+
+/// Whether the text after a comma is only the rest of the name before it. `SpA` and `S.p.A.` are, but `Spa` and `SAS` may be names.
+fn continues_name(text: &str) -> bool {
+    let is_spelled_as_form = |word: &str| {
+        let word = word.trim_matches(|c| "\"“”.".contains(c));
+        !word.chars().all(char::is_uppercase) && used_for(SUFFIX).any(|form| form == word)
+    };
+    let is_form = |word: &str| is_name_suffix(&folded(word)) || is_spelled_as_form(word);
+    is_name_suffix(&folded(text))
+        || text.split_whitespace().all(|word| word == "&" || is_form(word))
 }
 
 /// Why a deny-list is refused.
@@ -299,7 +310,7 @@ fn terms_of(line: &str) -> Vec<&str> {
         if c == '\n' || !is_quoted && matches!(c, ',' | ';' | '\t') {
             let key = folded(&line[start..at]);
             let is_tail = key.chars().count() == 1
-                || is_name_suffix(&key)
+                || continues_name(&line[start..at])
                 || line[start..].starts_with(char::is_numeric)
                     && line[..start].trim_end_matches(',').ends_with(char::is_numeric);
             match terms.last_mut() {
@@ -447,6 +458,11 @@ mod tests {
             assert_eq!(terms(&format!("Acme, {form}")), 1, "{form}");
             let (term, text) = (format!("Acme {form}"), format!("Mr {form}"));
             assert!(hits(&[term.as_str()], &text).is_empty(), "{form} is no surname");
+        }
+        for form in
+            ["S.p.A.", "SpA", "S.A.S.", "A/S", "e.V.", "GmbH & Co. KG", "Pty Ltd", "Co., Ltd."]
+        {
+            assert_eq!(terms(&format!("Acme, {form}")), 1, "{form}");
         }
         for name in ["SAS", "Asa", "Spa", "AB"] {
             assert_eq!(terms(&format!("Acme, {name}")), 2, "{name}");

@@ -11,6 +11,7 @@ use std::{
 use attestry_api::legal::organizations::ExclusionDigests;
 use attestry_drafting::organizations::{
     LEGAL_FORMS, QUALIFIERS, SEPARATORS, UNSPACED_FORMS, declared_keys, exclusion_digest, keys,
+    keys_with_any_form,
 };
 use attestry_proof::{
     record::{Organization, OrganizationChanges},
@@ -111,12 +112,15 @@ impl Registry {
         found
     }
 
+    fn excluded_names<'a>(&'a self, program: &'a str) -> BTreeSet<&'a str> {
+        let all = self.applying(program).flat_map(|(_, directory)| directory.all());
+        self.names_of(program, all.filter(|it| it.excluded).map(|it| it.name.as_str()))
+    }
+
     fn find_exclusions(&mut self) {
         let of = |program: &String| {
-            let all = self.applying(program).flat_map(|(_, directory)| directory.all());
-            let names =
-                self.names_of(program, all.filter(|it| it.excluded).map(|it| it.name.as_str()));
-            (program.clone(), names.into_iter().flat_map(keys).collect())
+            let names = self.excluded_names(program).into_iter();
+            (program.clone(), names.flat_map(keys_with_any_form).collect())
         };
         self.excluded = self.programs.keys().map(of).collect();
     }
@@ -168,9 +172,11 @@ impl IntakeService {
         let salt: [u8; 16] = self.kernel.random();
         let salt = hex::encode(salt);
         let registry = self.registry().await?;
-        let mut digests = Vec::from_iter(
-            registry.excluded_keys(&caller.program).iter().map(|key| exclusion_digest(&salt, key)),
+        // Without the variants for other legal forms, which would make the list thirty times as long. Clearance checks those.
+        let excluded = BTreeSet::from_iter(
+            registry.excluded_names(&caller.program).into_iter().flat_map(keys),
         );
+        let mut digests = Vec::from_iter(excluded.iter().map(|key| exclusion_digest(&salt, key)));
         // The order of the keys would tell their first letters.
         digests.sort_unstable();
         let list = |forms: &str| forms.split(' ').map(str::to_owned).collect();

@@ -5,7 +5,7 @@ use attestry_api::{
         keys::KeyInfo,
         programs::{MemberInfo, OpenRequest, OriginalsSetting, ProgramInfo},
     },
-    intake::submissions::SubmissionInfo,
+    intake::submissions::SubmissionShown,
     problem::Problem,
 };
 use attestry_policy::words::ResidualRisk;
@@ -28,7 +28,7 @@ use super::keys::parse_thumbprint;
 use crate::{
     App, AppState,
     auth::{Caller, SignedBody},
-    routes::{intake::submissions::info, registration::statements::json_body},
+    routes::{intake::submissions::shown, registration::statements::json_body},
 };
 
 /// Programs in one answer.
@@ -224,7 +224,7 @@ struct Work {
     get, path = "/api/v1/programs/{name}/submissions", operation_id = "work_list", tag = "Programs",
     params(("name" = String, Path, description = "Program"), Work),
     responses(
-        (status = 200, body = Vec<SubmissionInfo>, description = "At most 200, newest first"),
+        (status = 200, body = Vec<SubmissionShown>, description = "At most 200, newest first"),
         (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a reviewer, legal officer or auditor of the program"),
     ),
@@ -235,7 +235,7 @@ async fn work(
     Path(name): Path<String>,
     Query(page): Query<Work>,
     caller: Caller,
-) -> Result<Json<Vec<SubmissionInfo>>, Problem> {
+) -> Result<Json<Vec<SubmissionShown>>, Problem> {
     let (key, before) = (&caller.key, LeafIndex(page.before.unwrap_or(u64::MAX)));
     let listed = |filter| app.service.kernel.work_list(key, &name, filter, before, WORK_MAX);
     let records = match page.show.as_deref().unwrap_or("all") {
@@ -253,8 +253,7 @@ async fn work(
     let records = records.await?;
     let mut submissions = Vec::with_capacity(records.len());
     for record in records {
-        let manifests = app.service.ledger().manifests_of(record.id).await;
-        submissions.push(info(&record, &manifests.map_err(ServiceError::from)?));
+        submissions.push(shown(&app.service, &record).await?);
     }
     Ok(Json(submissions))
 }

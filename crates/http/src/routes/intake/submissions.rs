@@ -8,7 +8,7 @@ use attestry_api::{
     problem::Problem,
 };
 use attestry_proof::size::LeafIndex;
-use attestry_service::{ServiceError, kernel::authorize::Action};
+use attestry_service::{Service, ServiceError, kernel::authorize::Action};
 use attestry_store::ledger::{ManifestRecord, SubmissionRecord};
 use axum::{
     Json,
@@ -141,13 +141,20 @@ async fn show(
     let id = submission_id(&id)?;
     let (record, _) =
         app.service.kernel.submission_for(&caller.key, Action::ReadSubmission, id).await?;
-    let manifests = app.service.ledger().manifests_of(id).await.map_err(ServiceError::from)?;
-    let facts = app.service.kernel.facts_of(&record).await?;
-    Ok(Json(SubmissionShown {
-        submission: info(&record, &manifests),
+    Ok(Json(shown(&app.service, &record).await?))
+}
+
+pub(crate) async fn shown(
+    service: &Service,
+    record: &SubmissionRecord,
+) -> Result<SubmissionShown, ServiceError> {
+    let manifests = service.ledger().manifests_of(record.id).await?;
+    let facts = service.kernel.facts_of(record).await?;
+    Ok(SubmissionShown {
+        submission: info(record, &manifests),
         status: facts.status().as_str().to_owned(),
         further_statuses: facts.further_statuses().map(|it| it.as_str().into()).collect(),
-    }))
+    })
 }
 
 #[derive(Deserialize, IntoParams)]

@@ -132,6 +132,8 @@ impl ClearanceService {
         let owner = self.kernel.ledger.submission(submission).await?.map(|it| KeyId(it.owner));
         let mut texts =
             Vec::from_iter(texts.into_iter().map(|it| (Digest(it.fingerprint), it.marks)));
+        let copy_owners = self.kernel.owners_of(&Vec::from_iter(copies.iter().copied())).await?;
+        let copy_owners = Vec::from_iter(BTreeSet::from_iter(copy_owners).into_iter().map(KeyId));
         let mut copies = Vec::from_iter(copies.iter().copied().map(SubmissionId));
         Ok(Vec::from_iter(fingerprints.chunks(FILES_PER_RECORD).map(|files| {
             Safeguard::Banned(record::Banned {
@@ -142,6 +144,7 @@ impl ClearanceService {
                 files: files.iter().copied().map(Digest).collect(),
                 texts: std::mem::take(&mut texts),
                 copies: std::mem::take(&mut copies),
+                copy_owners: copy_owners.clone(),
             })
         })))
     }

@@ -25,8 +25,17 @@ pub(crate) struct JournalFacts {
     position: u64,
     /// The leaf hashes of each key's revocations, except those that the log refused.
     revocations: HashMap<Thumbprint, BTreeSet<Hash>>,
-    /// The keys that submitted each banned file, by the file's fingerprint.
-    banned_owners: HashMap<Hash, BTreeSet<Thumbprint>>,
+    /// By the fingerprint of each banned file.
+    submitters: HashMap<Hash, Submitters>,
+}
+
+/// The keys that submitted a banned file.
+#[derive(Clone, Default)]
+pub(crate) struct Submitters {
+    /// Those whose submission a case was about.
+    pub originals: BTreeSet<Thumbprint>,
+    /// Those that had submitted a copy by then.
+    pub copies: BTreeSet<Thumbprint>,
 }
 
 impl JournalIndex {
@@ -62,9 +71,11 @@ impl JournalFacts {
                     leaves.remove(&refused.leaf.0);
                 }
             }
-            Some(Safeguard::Banned(Banned { owner: Some(owner), files, .. })) => {
+            Some(Safeguard::Banned(Banned { owner, files, copy_owners, .. })) => {
                 for file in files {
-                    self.banned_owners.entry(file.0).or_default().insert(owner.0);
+                    let submitters = self.submitters.entry(file.0).or_default();
+                    submitters.originals.extend(owner.map(|it| it.0));
+                    submitters.copies.extend(copy_owners.iter().map(|it| it.0));
                 }
             }
             _ => {}
@@ -77,9 +88,8 @@ impl JournalFacts {
         self.revocations.get(&key).is_some_and(|leaves| !leaves.is_empty())
     }
 
-    /// The keys that submitted a banned file.
-    pub(crate) fn owners_of_banned(&self, fingerprint: Hash) -> BTreeSet<Thumbprint> {
-        self.banned_owners.get(&fingerprint).cloned().unwrap_or_default()
+    pub(crate) fn submitters_of(&self, fingerprint: Hash) -> Submitters {
+        self.submitters.get(&fingerprint).cloned().unwrap_or_default()
     }
 }
 
@@ -158,6 +168,7 @@ mod tests {
             files: vec![Digest(FILE)],
             texts: Vec::new(),
             copies: Vec::new(),
+            copy_owners: Vec::new(),
         })
     }
 
@@ -192,8 +203,8 @@ mod tests {
         for _ in 0..10 {
             let facts = index.current(&journal).await.unwrap();
             assert!(facts.is_revoked(key(1)) && !facts.is_revoked(key(2)));
-            assert_eq!(facts.owners_of_banned(FILE), BTreeSet::from([key(1)]));
-            assert!(facts.owners_of_banned(Hash([8; 32])).is_empty());
+            assert_eq!(facts.submitters_of(FILE).originals, BTreeSet::from([key(1)]));
+            assert!(facts.submitters_of(Hash([8; 32])).originals.is_empty());
         }
         assert_eq!(journal.records_read.load(Ordering::SeqCst), 4);
 
@@ -202,7 +213,7 @@ mod tests {
         append(Safeguard::Refused(Refused { leaf: Digest(Hash([1; 32])) }));
         let facts = index.current(&journal).await.unwrap();
         assert!(!facts.is_revoked(key(1)));
-        assert_eq!(facts.owners_of_banned(FILE), BTreeSet::from([key(1), key(2)]));
+        assert_eq!(facts.submitters_of(FILE).originals, BTreeSet::from([key(1), key(2)]));
         assert_eq!(journal.records_read.load(Ordering::SeqCst), 6);
     }
 }

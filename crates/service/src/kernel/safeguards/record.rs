@@ -77,6 +77,9 @@ pub(crate) struct Banned {
     pub files: Vec<Digest>,
     pub texts: Vec<(Digest, Vec<i64>)>,
     pub copies: Vec<SubmissionId>,
+    /// The keys that submitted the copies, which a restore may lose.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub copy_owners: Vec<KeyId>,
 }
 
 /// The entry `order` erases files of a submission that recipients have. `files` are their digests, in base64, encrypted

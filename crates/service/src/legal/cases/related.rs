@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use attestry_platform::limits::USES_MAX;
 use attestry_proof::{
     hash::Hash,
+    key::Thumbprint,
     payload::{
         access::{AccessAct, AccessObject, AccessPurpose, SessionMethod},
         case::CaseState,
@@ -141,17 +142,27 @@ impl LegalService {
             Some(case) => self.kernel.ledger.legal().case(case).await?.map(|_| case),
             None => None,
         };
+        let submitters = self.kernel.journal_facts().await?.submitters_of(ban.fingerprint);
+        let elsewhere = || ServiceError::NotFound {
+            what: "ban by your program on the file",
+            id: sha256.to_hex(),
+        };
         let record = match case {
-            Some(case) => self.case_for(caller, case).await?.id,
+            Some(case) => match self.case_for(caller, case).await {
+                Err(ServiceError::NotFound { .. }) => return Err(elsewhere()),
+                record => record?.id,
+            },
+            None if self.is_foreign_ban(caller, &submitters.originals).await? => {
+                return Err(elsewhere());
+            }
             None => self.identity.program(&caller.program).await?.id,
         };
         let holders = self.intake.holders(record, &[sha256], u32::MAX).await?;
         let mut interested = Vec::from_iter(holders.into_iter().map(|(holder, _)| holder));
         interested.extend(self.concerned_by(record).await?.iter().map(|it| it.submission));
         let mut is_own = self.owns_any(caller, &interested).await?;
-        // A ban names only its first case, so only the journal knows whose copies later cases erased.
-        let owners = self.kernel.journal_facts().await?.owners_of_banned(ban.fingerprint);
-        for owner in owners {
+        // A ban names only its first case, and a restore may lose submissions, so only the journal knows every submitter.
+        for &owner in submitters.originals.union(&submitters.copies) {
             if let Some(owner) = self.kernel.ledger.key(owner).await? {
                 is_own |= self.kernel.is_same_person(caller, &owner).await?;
             }
@@ -171,6 +182,21 @@ impl LegalService {
             .note_access(caller, record, (AccessAct::View, AccessObject::Record), &stated)
             .await?;
         self.clearance.lift(ban.fingerprint, sha256).await
+    }
+
+    /// Whether a ban whose case is lost belongs to another program than the officer's. `owners` submitted the banned work.
+    async fn is_foreign_ban(
+        &self,
+        officer: &KeyRecord,
+        owners: &BTreeSet<Thumbprint>,
+    ) -> Result<bool, ServiceError> {
+        let mut programs = BTreeSet::new();
+        for owner in owners {
+            programs.extend(self.kernel.ledger.key(*owner).await?.map(|key| key.program));
+        }
+        Ok(!programs.is_empty()
+            && !programs.contains(&officer.program)
+            && !self.kernel.handles_all_programs(officer))
     }
 }
 

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use attestry_api::legal::organizations::{
     ExcludedWork, OrganizationChange, OrganizationInfo, OrganizationsChanged,
 };
-use attestry_drafting::organizations::keys;
+use attestry_drafting::organizations::keys_with_any_form;
 use attestry_proof::{
     hash::Hash,
     payload::{
@@ -343,7 +343,7 @@ impl LegalService {
                 let keys = registry
                     .names_of(program, names.iter().copied())
                     .into_iter()
-                    .flat_map(keys)
+                    .flat_map(keys_with_any_form)
                     .collect();
                 for record in
                     self.clearance.work_done_for(&keys, only.or(programs_of(program))).await?
