@@ -1,6 +1,5 @@
 # Untested: this file has not been run.
-# One node on SQLite, published on loopback for the proxy in nginx.conf. Set the origin and the URL, then:
-#   docker compose -f docs/deploy/compose.yaml up --detach --build
+# One node on SQLite, published on loopback for the proxy in nginx.conf. See docs/operations/deployment.md.
 name: attestry
 
 services:
@@ -12,6 +11,7 @@ services:
       ATTESTRY_ORIGIN: log.example.com/work
       ATTESTRY_PUBLIC_URL: https://log.example.com
       ATTESTRY_TRUSTED_PROXY: "true"
+      ATTESTRY_NO_NEW_LOG: "true"
     ports:
       - 127.0.0.1:8080:8080
     volumes:

@@ -32,7 +32,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         let source = Source { storage: &storage, backends: &backends, address: address.as_ref() };
         backup(&source, (&arguments.to, &arguments.keys_to)).await
     })?;
-    output.good(format_args!("wrote and checked the backup {} of {}", written.id, written.origin));
+    let (id, origin) = (&written.id, &written.origin);
+    match written.damage {
+        None => output.good(format_args!("wrote and checked the backup {id} of {origin}")),
+        Some(_) => output.line(format_args!("wrote the damaged backup {id} of {origin}")),
+    }
     output.line(format_args!("  entries  {}", written.entries));
     output.line(format_args!("  root     {}", written.root));
     output.line(format_args!(

@@ -54,6 +54,9 @@ pub struct Arguments {
     /// Format version of a new log, for members whose tools are older. Default: the latest.
     #[arg(long, value_name = "VERSION")]
     format_version: Option<FormatVersion>,
+    /// Fail instead of creating a log, as when the data's disk is not mounted.
+    #[arg(long)]
+    no_new_log: bool,
     /// Who may read entry bundles.
     #[arg(long, value_enum, default_value = "members")]
     entries: EntriesAccess,
@@ -272,6 +275,7 @@ async fn open(
     let tick = Tick::every(Duration::from_millis(arguments.job_interval));
     let backends = backends
         .with_new_log_format(arguments.format_version)
+        .refusing_new_log(arguments.no_new_log)
         .with_courier(arguments.mail.as_deref().map(Courier::from_file).transpose()?)
         .with_workers(arguments.workers());
     let listening = app::start_on(storage, backends, arguments.identity(), &listen, tick).await?;

@@ -1,5 +1,6 @@
 //! The program as people run it: what it prints, how it exits, and what it leaves on disk.
 
+mod backup;
 mod browser;
 mod folder;
 mod prepared;

@@ -28,6 +28,8 @@ pub struct Backends {
     pub(super) guard: Option<Bucket>,
     pub(super) kek: Option<Kek>,
     pub(super) new_log_format: Option<FormatVersion>,
+    /// Whether a start must fail instead of creating a log.
+    pub(super) refuses_new_log: bool,
     pub(super) workers: attestry_worker::Settings,
     /// Boxed, because every future of a start holds this struct.
     pub(super) courier: Option<Box<Courier>>,
@@ -102,6 +104,12 @@ impl Backends {
     #[must_use]
     pub fn with_new_log_format(self, version: Option<FormatVersion>) -> Self {
         Self { new_log_format: version, ..self }
+    }
+
+    /// Makes a start fail if the stores have no log yet.
+    #[must_use]
+    pub fn refusing_new_log(self, refuses_new_log: bool) -> Self {
+        Self { refuses_new_log, ..self }
     }
 
     /// Sets where documents are read. The default is on threads of this process.

@@ -7,7 +7,7 @@ use attestry_log::{
 use attestry_platform::keys::LogSigners;
 use attestry_proof::size::TreeSize;
 
-use super::{StartError, backends::Backends};
+use super::{StartError, backends::Backends, pairing};
 use crate::config::Storage;
 
 /// Refuses to create a log where one existed, before writing any file.
@@ -29,6 +29,17 @@ pub(super) fn refuse_second_log(
         true => Err(StartError::KeysInUse { keys }),
         false => Ok(()),
     }
+}
+
+/// Refuses to create a log if the operator has ruled that out. If the data and the guard are both on a disk that is not
+/// mounted, nothing else shows that a log exists.
+pub(super) fn require_allowed(storage: &Storage, backends: &Backends) -> Result<(), StartError> {
+    if !backends.refuses_new_log {
+        return Ok(());
+    }
+    let reason = "there is no log here, and --no-new-log forbids creating one. Mount the data's disk, or check --data and \
+                  --database. For a new installation, start once without that option";
+    Err(pairing::unusable(storage, reason))
 }
 
 /// Keys initialize only one log. An empty database beside keys that are in use is a lost database,

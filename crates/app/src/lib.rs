@@ -159,6 +159,7 @@ impl Application {
         paired.map_err(|error| pairing::unusable(storage, error))?;
         if is_empty {
             first_start::refuse_second_log(storage, &backends, identity.origin.as_deref())?;
+            first_start::require_allowed(storage, &backends)?;
         }
         make_private(&storage.data)?;
         let lock = DirectoryLock::acquire(&storage.data)?;
@@ -211,7 +212,10 @@ impl Application {
         require_local_vault(storage, backends, stores).await?;
         let signers = match ledger.head().await? {
             Some(_) => LogSigners::read(&storage.log_keys())?,
-            None => LogSigners::create(&storage.log_keys(), &*entropy)?,
+            None => {
+                first_start::require_allowed(storage, backends)?;
+                LogSigners::create(&storage.log_keys(), &*entropy)?
+            }
         };
         let guard = backends.guard(storage, &origin)?;
         if ledger.head().await?.is_none() {

@@ -1,14 +1,19 @@
 //! What a checker asks of the vault: whether what is on record is there, whole and under its key.
 
+use std::ops::Range;
+
 use attestry_proof::hash::Hash;
 use attestry_store::files::{ObjectId, Part, Place, StoredFile};
 use attestry_verify::digest::ContentHasher;
-use futures_util::{StreamExt as _, stream::BoxStream};
+use futures_util::{StreamExt as _, TryStreamExt as _, stream::BoxStream};
 use object_store::{ObjectStoreExt as _, path::Path};
 use uuid::Uuid;
 
 use super::{
-    KeysError, Vault, VaultError, keys::ObjectKey, object::ObjectError, read, records,
+    KeysError, Vault, VaultError,
+    keys::ObjectKey,
+    object::{ObjectError, PACK_PART},
+    read, records,
     stream::PartPlace,
 };
 
@@ -109,6 +114,34 @@ impl Vault {
             hasher.update(&piece?);
         }
         Ok(hasher.finish())
+    }
+
+    /// Where a stored file is in the object store: each object and part, with the range of the file that it holds.
+    #[doc(hidden)]
+    pub async fn extents(
+        &self,
+        subject: Uuid,
+        sha256: Hash,
+    ) -> Result<Vec<(ObjectId, u32, Range<u64>)>, VaultError> {
+        let file = self.file(subject, sha256).await?;
+        let (file, _) = file.ok_or(VaultError::FileUnknown { subject, sha256 })?;
+        let extent = |part: &Part| (file.object, part.number, part.start..part.start + part.length);
+        Ok(match &file.place {
+            Place::Parts(parts) => parts.iter().map(extent).collect(),
+            Place::Packed { pack, .. } => vec![(*pack, PACK_PART, 0..file.size)],
+        })
+    }
+
+    /// Decrypts a range of a stored file, which authenticates it.
+    #[doc(hidden)]
+    pub async fn check_range(
+        &self,
+        subject: Uuid,
+        sha256: Hash,
+        range: Range<u64>,
+    ) -> Result<(), VaultError> {
+        let pieces = self.open_file(subject, sha256, Some(range)).await?.into_stream();
+        pieces.try_for_each(async |_| Ok(())).await
     }
 
     /// Everything in the object store, in no particular order.

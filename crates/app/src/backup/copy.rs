@@ -14,7 +14,7 @@ use attestry_store::{
         keyring::SqliteKeyring,
     },
 };
-use attestry_vault::{KeyEncryption, Vault, VaultParts, move_root};
+use attestry_vault::{KeyEncryption, KeysError, Vault, VaultParts, move_root};
 use object_store::ObjectStore;
 
 use crate::config::Storage;
@@ -34,6 +34,46 @@ pub(crate) async fn rewrap(
     moved.map_err(Failure::service)
 }
 
+/// The copy's databases, opened for checking.
+pub(super) struct Databases {
+    pub ledger: SqliteLedgerAudit,
+    keyring: SqliteKeyringAudit,
+    keys: Arc<SqliteKeyring>,
+}
+
+impl Databases {
+    pub async fn open(copy: &Storage) -> Result<Self, Failure> {
+        Ok(Self {
+            keys: Arc::new(SqliteKeyring::open(&copy.keyring()).await.map_err(Failure::refused)?),
+            keyring: SqliteKeyringAudit::open(&copy.keyring()).await.map_err(Failure::refused)?,
+            ledger: SqliteLedgerAudit::open(&copy.ledger()).await.map_err(Failure::refused)?,
+        })
+    }
+
+    /// A vault that reads the copy's files from `objects`.
+    pub async fn vault(
+        &self,
+        kek: Arc<dyn KeyEncryption>,
+        objects: Arc<dyn ObjectStore>,
+    ) -> Result<Vault, KeysError> {
+        let pool = self.ledger.pool();
+        let parts = VaultParts {
+            keyring: Arc::clone(&self.keys) as _,
+            files: Arc::new(SqliteFiles::new(pool.clone(), pool.clone())),
+            kek,
+            objects,
+            entropy: Arc::new(OsEntropy),
+        };
+        Vault::open(parts).await
+    }
+
+    pub async fn close(self) {
+        self.ledger.close().await;
+        self.keyring.close().await;
+        self.keys.close().await;
+    }
+}
+
 /// Runs `fsck` on the copy, without a guard. `origin` is that of entry 0.
 pub(crate) async fn findings(
     copy: &Storage,
@@ -42,22 +82,13 @@ pub(crate) async fn findings(
     objects: Arc<dyn ObjectStore>,
     open_files: bool,
 ) -> Result<Findings, Failure> {
-    let keys = Arc::new(SqliteKeyring::open(&copy.keyring()).await.map_err(Failure::refused)?);
-    let keyring = SqliteKeyringAudit::open(&copy.keyring()).await.map_err(Failure::refused)?;
-    let ledger = SqliteLedgerAudit::open(&copy.ledger()).await.map_err(Failure::refused)?;
-    let parts = VaultParts {
-        keyring: Arc::clone(&keys) as _,
-        files: Arc::new(SqliteFiles::new(ledger.pool().clone(), ledger.pool().clone())),
-        kek,
-        objects,
-        entropy: Arc::new(OsEntropy),
-    };
+    let databases = Databases::open(copy).await?;
     let mut findings = Findings::default();
-    match Vault::open(parts).await {
+    match databases.vault(kek, objects).await {
         Ok(vault) => {
             let subject = Subject {
-                ledger: &ledger,
-                keyring: Some(&keyring),
+                ledger: &databases.ledger,
+                keyring: Some(&databases.keyring),
                 vault: Some(&vault),
                 origin: Some(origin),
                 log_keys: LogKeys {
@@ -75,9 +106,7 @@ pub(crate) async fn findings(
         }
         Err(error) => findings.report(Place::whole("kek"), error),
     }
-    ledger.close().await;
-    keyring.close().await;
-    keys.close().await;
+    databases.close().await;
     Ok(findings)
 }
 

@@ -30,6 +30,12 @@ pub(crate) struct Manifest {
     pub schema: String,
     pub id: String,
     pub created_at: Timestamp,
+    /// Counts the backups at this destination. Manifests of version 0.1.3 and earlier lack it.
+    #[serde(default)]
+    pub sequence: u64,
+    /// Whether every file decrypted, and `fsck` found nothing. Those manifests lack this too.
+    #[serde(default)]
+    pub sound: Option<bool>,
     pub origin: String,
     pub size: u64,
     pub root: Digest,

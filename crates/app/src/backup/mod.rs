@@ -5,10 +5,12 @@
 //! reported but does not stop the backup: one bad file must not leave everything else without a
 //! copy.
 
+pub(super) mod catalog;
 pub(super) mod copy;
 pub(super) mod manifest;
 pub(super) mod place;
 pub(super) mod pool;
+mod repair;
 mod retention;
 
 use std::{
@@ -44,12 +46,13 @@ use chrono::{DateTime, TimeDelta, Utc};
 use serde::Serialize;
 
 use self::{
+    catalog::Catalog,
     manifest::{
         BACKUPS, FILES, MANIFEST, Manifest, OBJECTS, SCHEMA, SIGNING_KEYS, SMALL_BYTES_MAX,
-        Unverified, complete, in_backup,
+        Unverified, in_backup,
     },
     place::{Checksum, Place, overlap},
-    pool::Pool,
+    pool::{Part, Pool},
 };
 use super::{
     backends::{Backends, BucketRole},
@@ -168,10 +171,11 @@ async fn write(
     claim([(data, "data", pool.is_empty()), (keys, "keys", true)], signers).await?;
 
     empty(&copy.data)?;
-    if let Some(newest) = complete(&data.names(BACKUPS).await?).last()
-        && let Some(list) = fetch_list(data, newest, &copy.data).await?
+    let earlier = Catalog::read(data).await?;
+    if let Some(newest) = earlier.backups.last().filter(|it| it.sound == Some(true))
+        && let Some(list) = fetch_list(data, &newest.id, &copy.data).await?
     {
-        pool.learn(&list)?;
+        pool.learn(&list, data.modified(&in_backup(&newest.id, MANIFEST)).await?)?;
     }
     let vault = source.backends.objects(source.storage).map_err(Failure::usage)?;
     let vault = Place::of(vault, "the vault");
@@ -202,6 +206,8 @@ async fn write(
         schema: SCHEMA.to_owned(),
         id: id.clone(),
         created_at: timestamp(now)?,
+        sequence: earlier.next_sequence(),
+        sound: Some(checked.damage.is_none()),
         origin: checked.origin,
         size: checked.head.size.0,
         root: Digest(checked.head.root),
@@ -209,7 +215,8 @@ async fn write(
         keys: write_keys(source.storage, checked.kek.path(), keys, &id).await?,
     };
     data.write(&in_backup(&id, MANIFEST), manifest.signed(&*signers.service)?).await?;
-    let expired = retention::expire((data, keys), pool.spare(), now, &copy.data).await;
+    let plan = retention::Plan::new(&earlier, (&id, checked.damage.is_none()), now);
+    let expired = retention::expire((data, keys), pool.spare(), &plan, &copy.data).await;
     let (expired, undeleted) = expired.map_err(|failure| {
         Failure::service(format!(
             "the backup {id} is complete, but expired backups could not be deleted: {failure}"
@@ -225,8 +232,15 @@ async fn write(
     let undeleted = undeleted.map(|failure| {
         format!("expired files stay in --to until a later backup can delete them; their keys are deleted. {failure}")
     });
+    let same_disk = [("--to", data), ("--keys-to", keys)].map(|(option, place)| {
+place.shares_disk_with(&source.storage.data).then(|| format!("{option} is on the same disk as the data directory, so the loss of that disk loses the backup too"))
+});
+    let repaired = listed(pool.repaired.iter().copied()).map(|parts| format!("{parts} in --to was damaged, and has been replaced from the vault; check that disk or bucket"));
+    let decayed = listed(pool.damaged_in_vault()).map(|parts| format!("{parts} is damaged in the service's vault. The backup has a sound copy under the same name in --to; copy it back"));
+    let warnings =
+        [repaired, decayed, plan.warning, shared, undeleted].into_iter().chain(same_disk);
     Ok(Written {
-        warnings: shared.into_iter().chain(undeleted).collect(),
+        warnings: warnings.flatten().collect(),
         id,
         origin: manifest.origin,
         entries: manifest.size,
@@ -237,6 +251,22 @@ async fn write(
         expired,
         damage: checked.damage,
     })
+}
+
+/// Names the first few parts; `None` if there are none.
+fn listed(parts: impl Iterator<Item = Part>) -> Option<String> {
+    const SHOWN: usize = 20;
+    let names = Vec::from_iter(parts.map(Part::name));
+    let more = if names.len() > SHOWN {
+        format!(" and {} more", names.len() - SHOWN)
+    } else {
+        String::new()
+    };
+    match names.as_slice() {
+        [] => None,
+        [name] => Some(name.clone()),
+        _ => Some(format!("each of {}{more}", names[..names.len().min(SHOWN)].join(", "))),
+    }
 }
 
 fn timestamp(at: DateTime<Utc>) -> Result<Timestamp, Failure> {
@@ -318,7 +348,9 @@ async fn attempt(
             }
         }
     }
-    let kek = tempfile::tempdir().map_err(Failure::service)?;
+    let kek = tempfile::tempdir().map_err(|error| {
+Failure::service(format!("a backup needs a temporary directory for its key; set TMPDIR to one that you can write to: {error}"))
+})?;
     let own = FileKek::open(&kek.path().join("kek"), Arc::new(OsEntropy));
     let own = Arc::new(own.map_err(Failure::service)?);
     let rewrapped = match source.backends.kek(source.storage) {
@@ -329,6 +361,7 @@ async fn attempt(
         return Ok(Err(failure.to_string()));
     }
     pool.fill(vault).await?;
+    let lost = repair::repair(copy, Arc::clone(&own) as _, (vault, data), pool).await?;
 
     let ledger = SqliteLedger::open(&ledger).await.map_err(Failure::service)?;
     let read = async {
@@ -354,7 +387,14 @@ async fn attempt(
         copy::findings(copy, (&first, signers), own, Arc::clone(&data.store), false).await?;
     Ok(match copy::describe(&findings) {
         Some(problem) if copy::lacks_root_key(&findings) => Err(problem),
-        damage => Ok(Checked { origin, head, objects, damage, kek }),
+        found => {
+            let lost = listed(lost.into_iter()).map(|parts| {
+                format!("{parts} is damaged or missing both in the vault and in --to")
+            });
+            let damage =
+                found.into_iter().chain(lost).reduce(|one, other| format!("{one}\n{other}"));
+            Ok(Checked { origin, head, objects, damage, kek })
+        }
     })
 }
 

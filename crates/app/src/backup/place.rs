@@ -12,6 +12,7 @@ use attestry_remote::Bucket;
 use attestry_vault::local_objects;
 use attestry_verify::digest::ContentHasher;
 use bytes::Bytes;
+use chrono::{DateTime, Utc};
 use futures_util::TryStreamExt as _;
 use object_store::{
     GetResult, ObjectStore, ObjectStoreExt as _, WriteMultipart, path::Path as Name,
@@ -61,6 +62,26 @@ impl Place {
 
     pub fn of(store: Arc<dyn ObjectStore>, name: impl fmt::Display) -> Self {
         Self { store, name: name.to_string(), directory: None, bucket: None }
+    }
+
+    pub const fn is_bucket(&self) -> bool {
+        self.bucket.is_some()
+    }
+
+    /// Whether this is a directory on the same file system as `path`.
+    pub fn shares_disk_with(&self, path: &Path) -> bool {
+        #[cfg(unix)]
+        let device =
+            |path: &Path| Some(std::os::unix::fs::MetadataExt::dev(&fs::metadata(path).ok()?));
+        #[cfg(not(unix))]
+        let device = |_: &Path| None::<u64>;
+        self.directory.as_deref().and_then(device).is_some_and(|own| Some(own) == device(path))
+    }
+
+    /// When a file was written, by this place's clock.
+    pub async fn modified(&self, name: &str) -> Result<DateTime<Utc>, Failure> {
+        let meta = self.store.head(&Name::from(name)).await;
+        meta.map(|it| it.last_modified).map_err(|error| self.failed(error))
     }
 
     /// Whether both are buckets with the same credentials.

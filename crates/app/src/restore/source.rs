@@ -16,10 +16,10 @@ use futures_util::{TryStreamExt as _, stream};
 use crate::{
     backends::{Backends, BucketRole},
     backup::{
+        catalog::Catalog,
         copy::{describe, findings, lacks_root_key},
         manifest::{
-            BACKUPS, FILES, Manifest, OBJECTS, SIGNING_KEYS, SMALL_BYTES_MAX, Unverified, complete,
-            in_backup,
+            BACKUPS, FILES, Manifest, OBJECTS, SIGNING_KEYS, SMALL_BYTES_MAX, Unverified, in_backup,
         },
         place::Place,
         pool::{COPIES_AT_ONCE, Part, read_list},
@@ -51,8 +51,8 @@ impl Backup {
     ) -> Result<Self, Failure> {
         let (source, named) = open(from, BucketRole::Backup, backends)?;
         let (keys, _) = open(keys_from, BucketRole::BackupKeys, backends)?;
-        let names = source.names(BACKUPS).await?;
-        let id = named.or(complete(&names).pop()).ok_or_else(|| {
+        let catalog = Catalog::read(&source).await?;
+        let id = named.or(catalog.newest()).ok_or_else(|| {
             Failure::refused(format!(
                 "{source} holds no complete backup: none has a manifest. Check that --from is the --to of the backup"
             ))
