@@ -47,7 +47,7 @@ async fn work_is_found_held_erased_and_banned() {
 
     let case = scene.objected(&work).await;
     let is_erased = async || (server.case(officer, case).await["erased"] == 1).then_some(());
-scene.until("the erasure", is_erased).await;
+    scene.until("the erasure", is_erased).await;
     assert!(server.service.ledger().submission(work.id).await.unwrap().unwrap().erased);
     let content = format!("Deliverable of {}\n", work.id);
     let again = (Role::Deliverable, content.as_bytes());

@@ -149,7 +149,7 @@ async fn the_new_key_reads_amends_and_withdraws_what_the_lost_key_submitted() {
     server.put(path).body(&draft.payload[..]).by(&new).send().await.status(204);
     let statement = draft.signed(&new).bare().encode();
     server.post("/api/v1/statements").cose(&statement).send().await.status(201);
-    assert_eq!(server.shown(&new, id).await["state"], "withdrawn");
+    assert_eq!(server.shown(&new, id).await["status"], "withdrawn");
     let word = scene.work.public_word(server, &new).await.unwrap();
     assert_eq!(word.0, "withdrawn");
 
@@ -348,7 +348,7 @@ async fn a_replacement_that_is_lost_too_leaves_nothing_out_of_reach() {
     replace(server, &second, &third, &third).await.status(201);
     let draft = scene.withdrawal(&third, scene.work.id, Scope::Everything);
     server.send(&draft, &third).await.status(201);
-    assert_eq!(server.shown(&third, scene.work.id).await["state"], "withdrawn");
+    assert_eq!(server.shown(&third, scene.work.id).await["status"], "withdrawn");
     fsck(scene.server).await;
 }
 

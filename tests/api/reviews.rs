@@ -290,7 +290,8 @@ async fn a_full_withdrawal_ends_everything() {
     let server = &scene.server;
     let leaves = scene.leaves().await;
     scene.withdraw(Scope::Everything).await;
-    assert_eq!(scene.state().await, "withdrawn");
+    // `state` changes to `quarantined` as soon as the withdrawal's case opens.
+    assert_eq!(server.shown(&scene.owner, scene.id()).await["status"], "withdrawn");
     assert_eq!(scene.word().await, Some(("withdrawn".into(), vec![])));
     let draft = scene.work.statement(server, &scene.owner, StatementKind::Effort);
     server.send(&draft, &scene.owner).await.refused(WITHDRAWN);

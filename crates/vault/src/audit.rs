@@ -141,7 +141,7 @@ impl Vault {
         range: Range<u64>,
     ) -> Result<(), VaultError> {
         let pieces = self.open_file(subject, sha256, Some(range)).await?.into_stream();
-        pieces.try_for_each(async |_| Ok(())).await
+        Ok(pieces.try_for_each(async |_| Ok(())).await?)
     }
 
     /// Everything in the object store, in no particular order.

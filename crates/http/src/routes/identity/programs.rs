@@ -10,10 +10,7 @@ use attestry_api::{
 };
 use attestry_policy::words::ResidualRisk;
 use attestry_proof::size::LeafIndex;
-use attestry_service::{
-    ServiceError,
-    identity::programs::{NewProgram, ProgramProfile},
-};
+use attestry_service::identity::programs::{NewProgram, ProgramProfile};
 use attestry_store::identity::people::WorkFilter;
 use axum::{
     Json,
