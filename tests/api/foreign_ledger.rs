@@ -46,8 +46,8 @@ async fn work_is_found_held_erased_and_banned() {
     server.send(&hold_release(server, &scene.second, id), &scene.second).await.status(201);
 
     let case = scene.objected(&work).await;
-    let is_erased = async || (server.case(officer, case).await["erased"] == 1).then_some(());
-    scene.until("the erasure", is_erased).await;
+    server.service.catch_up().await.unwrap();
+    assert_eq!(server.case(officer, case).await["erased"], 1);
     assert!(server.service.ledger().submission(work.id).await.unwrap().unwrap().erased);
     let content = format!("Deliverable of {}\n", work.id);
     let again = (Role::Deliverable, content.as_bytes());
