@@ -259,6 +259,33 @@ async fn an_officer_whose_copy_a_later_case_erased_cannot_lift_the_ban() {
 }
 
 #[tokio::test]
+async fn only_operations_lifts_a_ban_that_two_programs_placed() {
+    let it = Rivals::new().await;
+    let server = it.server();
+    let member = async |role: &str, name: &str| {
+        server.person_in("main", &[role], &format!("{name}@example.org")).await
+    };
+    let (sam, sue, sid) = (
+        member("contractor", "sam").await,
+        member("legal", "sue").await,
+        member("legal", "sid").await,
+    );
+    let original = it.accepted(&it.ann, ("repo/memo.txt", MEMO)).await;
+    let copy = it.offer(&sam, ("repo/memo.txt", MEMO)).await.unwrap();
+    it.erase(&[original.id.to_string()]).await;
+    let mut it = it;
+    let own = std::mem::replace(&mut it.office.scene.first, sue);
+    it.office.scene.second = sid;
+    it.erase(&[copy.id.to_string()]).await;
+    for officer in [&own, &it.office.scene.first] {
+        let refused = it.lift(officer, MEMO).await.status(403).json();
+        assert!(refused["detail"].as_str().unwrap().contains("operations"), "{refused}");
+    }
+    let everywhere = it.server().person_in("operations", &["legal"], "op@example.org").await;
+    it.lift(&everywhere, MEMO).await.status(201);
+}
+
+#[tokio::test]
 async fn a_takedown_bans_the_work_and_not_what_every_repository_has() {
     let it = Rivals::new().await;
     let Rivals { office, ann, ben, .. } = &it;

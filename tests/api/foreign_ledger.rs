@@ -31,7 +31,9 @@ async fn work_is_cleared_released_and_withdrawn() {
 async fn work_is_found_held_erased_and_banned() {
     let scene = takedown::Scene::on(start_on_foreign_ledger().await).await;
     let (server, officer) = (&scene.server, &scene.first);
-    let work = Work::stored_with(server, &scene.owner, "").await;
+    // A very short file is not banned.
+    let text = "The terms of the agreement. ".repeat(100);
+    let work = Work::stored_with(server, &scene.owner, &text).await;
     work.attest(server, &scene.owner).await;
     let other = Work::attested(server, &scene.owner).await;
 
@@ -49,7 +51,7 @@ async fn work_is_found_held_erased_and_banned() {
     server.service.catch_up().await.unwrap();
     assert_eq!(server.case(officer, case).await["erased"], 1);
     assert!(server.service.ledger().submission(work.id).await.unwrap().unwrap().erased);
-    let content = format!("Deliverable of {}\n", work.id);
+    let content = format!("Deliverable of {}\n{text}", work.id);
     let again = (Role::Deliverable, content.as_bytes());
     let (_, recorded) = Work::offer(server, &scene.owner, new_id(), again).await;
     recorded.refused((409, "file-erased", "File was erased"));

@@ -343,6 +343,9 @@ async fn an_exclusion_covers_work_declared_with_the_legal_form_first() {
     let (server, owner, officer) = (&office.scene.server, &office.scene.owner, &office.scene.first);
     let earlier = work(server, owner, "SARL Lumivert", Value::Null, "").await;
     office.accept(&earlier, owner).await;
+    for words in ["Lumivert B.V.", "PT Lumivert", "Lumivert"] {
+        finds(server, officer, words, &[&earlier]).await;
+    }
     let exclude = json!([{ "name": "Lumivert SARL", "excluded": true }]);
     let changed = change(server, officer, exclude).await.status(200).json();
     assert_eq!(changed["matches"][0]["submission"], json!(earlier.id), "{changed}");

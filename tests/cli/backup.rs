@@ -67,7 +67,7 @@ fn a_sound_copy_is_never_replaced_and_a_damaged_one_is_repaired() {
             fs::write(&live, damage(&sound)).unwrap();
             let warnings = backup(home)["warnings"].to_string();
             assert_eq!(fs::read(&backed_up).unwrap(), sound);
-            let says = format!("{object} is damaged in the service's vault");
+            let says = format!("{object} is damaged or missing in the service's vault");
             assert_eq!(warnings.contains(&says), damage(&sound).len() != sound.len(), "{warnings}");
 
             fs::write(&live, &sound).unwrap();
@@ -77,6 +77,9 @@ fn a_sound_copy_is_never_replaced_and_a_damaged_one_is_repaired() {
             assert_eq!(fs::read(&backed_up).unwrap(), sound);
         }
     }
+    fs::remove_file(&copies(home, &objects[0])[0]).unwrap();
+    let warnings = backup(home)["warnings"].to_string();
+    assert!(warnings.contains(&format!("{} is damaged or missing", objects[0])), "{warnings}");
     assert_eq!(drill(home)["whole"], true);
 }
 

@@ -7,7 +7,7 @@ use attestry_log::{
 use attestry_platform::keys::LogSigners;
 use attestry_proof::size::TreeSize;
 
-use super::{StartError, backends::Backends, pairing};
+use super::{StartError, backends::Backends};
 use crate::config::Storage;
 
 /// Refuses to create a log where one existed, before writing any file.
@@ -39,7 +39,7 @@ pub(super) fn require_allowed(storage: &Storage, backends: &Backends) -> Result<
     }
     let reason = "there is no log here, and --no-new-log forbids creating one. Mount the data's disk, or check --data and \
                   --database. For a new installation, start once without that option";
-    Err(pairing::unusable(storage, reason))
+    Err(StartError::Directory { path: storage.data.clone(), source: std::io::Error::other(reason) })
 }
 
 /// Keys initialize only one log. An empty database beside keys that are in use is a lost database,

@@ -158,8 +158,8 @@ impl Application {
         let paired = backends.check_locations(storage, !is_empty);
         paired.map_err(|error| pairing::unusable(storage, error))?;
         if is_empty {
-            first_start::refuse_second_log(storage, &backends, identity.origin.as_deref())?;
             first_start::require_allowed(storage, &backends)?;
+            first_start::refuse_second_log(storage, &backends, identity.origin.as_deref())?;
         }
         make_private(&storage.data)?;
         let lock = DirectoryLock::acquire(&storage.data)?;

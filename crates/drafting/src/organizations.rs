@@ -12,9 +12,15 @@ use unicode_normalization::{UnicodeNormalization as _, char::is_combining_mark};
 /// The legal forms that a key leaves out, without case, punctuation and spaces.
 pub static LEGAL_FORMS: LazyLock<BTreeSet<String>> =
     LazyLock::new(|| used_for(KEY).map(plain).collect());
+/// The legal forms that a key keeps before a name, and those that it keeps after one.
+static PREFIXES: LazyLock<BTreeSet<String>> =
+    LazyLock::new(|| used_for(PREFIX).map(plain).collect());
+static KEPT_SUFFIXES: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
+    used_for(SUFFIX).map(plain).filter(|form| !LEGAL_FORMS.contains(form)).collect()
+});
 /// What stands between two names in an answer, or before one.
 pub const SEPARATORS: &str = "/|-|–|—|for|via|through|at|formerly|now|owned by|on behalf of|seconded to|part of|office of|branch of|\
-    division of|unit of|subsidiary of|für|bei|über|im auftrag von|; a|; an";
+    division of|unit of|team of|department of|subsidiary of|für|bei|über|im auftrag von|; a|; an";
 /// Qualifiers other than countries.
 const DIVISIONS: &str = "africa america americas apac asia benelux dach emea europe global group groupe grupo gruppe headquarters holding \
     holdings hq international latam nordic nordics northamerica subsidiary uk us usa worldwide";
@@ -83,6 +89,21 @@ impl OrganizationName {
         keys_of(&self.words).collect()
     }
 
+    /// Its words without the legal forms that a key keeps.
+    #[must_use]
+    pub fn bare_words(&self) -> &[String] {
+        let words = &self.words;
+        let is_in =
+            |forms: &BTreeSet<String>, words: &[String]| forms.contains(&plain(&words.concat()));
+        let start = (1..words.len()).rfind(|end| is_in(&PREFIXES, &words[..*end])).unwrap_or(0);
+        let end = (start + 1..words.len()).find(|start| is_in(&KEPT_SUFFIXES, &words[*start..]));
+        match &words[start..end.unwrap_or(words.len())] {
+            // `NV Energy` is not `Energy`.
+            [word] if start > 0 && is_ordinary_word(&word.to_lowercase()) => words,
+            bare => bare,
+        }
+    }
+
     /// Its first word, its first two words, and all of them.
     fn beginnings(&self) -> BTreeSet<String> {
         let count = self.words.len();
@@ -149,37 +170,20 @@ pub fn keys(name: &str) -> BTreeSet<String> {
 
 /// The keys of a name, and those that it has with any other legal form.
 ///
-/// A key keeps a form that precedes the name, and a few that follow it. Stored keys cannot change, so an exclusion is compared
-/// with each of these variants instead.
+/// A key keeps a form that precedes the name, and a few that follow it. Stored keys cannot change, so exclusions and searches
+/// look for each of these variants instead.
 #[must_use]
 pub fn keys_with_any_form(name: &str) -> BTreeSet<String> {
     /// A shorter name could join a form to make another name, as `Turn` and `SA` would.
     const LETTERS_MIN: usize = 5;
-    static PREFIXES: LazyLock<BTreeSet<String>> =
-        LazyLock::new(|| used_for(PREFIX).map(plain).collect());
-    static SUFFIXES: LazyLock<BTreeSet<String>> =
-        LazyLock::new(|| &used_for(SUFFIX).map(plain).collect::<BTreeSet<_>>() - &LEGAL_FORMS);
-
-    let words = OrganizationName::parse(name).words;
-    let is_in =
-        |forms: &BTreeSet<String>, words: &[String]| forms.contains(&plain(&words.concat()));
-    let start = (1..words.len()).rfind(|end| is_in(&PREFIXES, &words[..*end])).unwrap_or(0);
-    let end = (start + 1..words.len()).find(|start| is_in(&SUFFIXES, &words[*start..]));
-    let bare = match &words[start..end.unwrap_or(words.len())] {
-        // `NV Energy` is not `Energy`.
-        [word] if start > 0 && is_ordinary_word(&word.to_lowercase()) => &words[..],
-        bare => bare,
-    };
-    let mut all = BTreeSet::from_iter(keys_of(&words));
-    for key in keys_of(bare) {
-        all.extend(
-            SUFFIXES
-                .iter()
-                .filter(|_| key.chars().count() >= LETTERS_MIN)
-                .map(|form| format!("{key}{form}")),
-        );
-        let prefixes =
-            PREFIXES.iter().filter(|form| form.len() > 3 || key.chars().count() >= LETTERS_MIN);
+    let name = OrganizationName::parse(name);
+    let mut all = name.keys();
+    for key in keys_of(name.bare_words()) {
+        let is_long = key.chars().count() >= LETTERS_MIN;
+        // `SAS Institute` is not `Institute`.
+        let is_distinct = is_long && !is_ordinary_word(&key);
+        all.extend(KEPT_SUFFIXES.iter().filter(|_| is_long).map(|form| format!("{key}{form}")));
+        let prefixes = PREFIXES.iter().filter(|form| is_distinct || form.len() > 3);
         all.extend(prefixes.map(|form| format!("{form}{key}")));
         all.insert(key);
     }
@@ -205,6 +209,22 @@ fn beginning_keys(name: &str) -> BTreeSet<String> {
     (1..=words.len()).filter(is_name).flat_map(|count| keys(&words[..count].join(" "))).collect()
 }
 
+/// Divides a list at each `and` that has a legal form before or after it. `Marks and Spencer plc` and `GmbH & Co. KG` stay whole.
+fn listed_names(text: &str) -> Vec<String> {
+    let mut words = Vec::from_iter(text.split_whitespace());
+    for at in 1..words.len().saturating_sub(1) {
+        let [before, word, after] = [at - 1, at, at + 1].map(|at| plain(words[at]));
+        let ends_name = LEGAL_FORMS.contains(&before) || KEPT_SUFFIXES.contains(&before);
+        let begins_name = PREFIXES.contains(&after) && at + 2 < words.len();
+        if (words[at] == "&" || CONJUNCTIONS.contains(&word.as_str()))
+            && (begins_name || ends_name && !LEGAL_FORMS.contains(&after))
+        {
+            words[at] = ";";
+        }
+    }
+    words.join(" ").split(';').map(str::to_owned).collect()
+}
+
 /// The keys of the organizations that a contractor's answer may mean. It can have several names, a division after a name, or
 /// words such as `on behalf of` before it.
 #[must_use]
@@ -215,7 +235,10 @@ pub fn declared_keys(answer: &str) -> BTreeSet<String> {
         .split('|')
         .fold(spaced.to_lowercase(), |text, it| text.replace(&format!(" {it} "), " ; "));
     // A separator can also be part of a name.
-    let parts = BTreeSet::from_iter(spaced.split(';').chain(divided.split(';')));
+    let listed = listed_names(&divided);
+    let parts =
+        spaced.split(';').chain(divided.split(';')).chain(listed.iter().map(String::as_str));
+    let parts = BTreeSet::from_iter(parts);
     let mut all = keys(answer);
     for part in parts {
         all.extend(keys(part));
@@ -273,6 +296,19 @@ mod tests {
                 assert!(covers(name, answer), "{name} and {answer}");
             }
         }
+        for answer in [
+            "Otherco Ltd and Lumivert",
+            "Otherco Ltd & SARL Lumivert",
+            "Otherco and SARL Lumivert",
+            "Lumivert GmbH & Co. KG und Otherco",
+            "Marketing team of SARL Lumivert",
+            "Lumivert d.o.o.",
+        ] {
+            assert!(covers("Lumivert", answer), "{answer}");
+        }
+        assert!(
+            !covers("Spencer", "Marks and Spencer plc") && !covers("Institute", "SAS Institute")
+        );
         assert!(covers("Orv", "SARL Orv") && covers("NV Energy", "NV Energy, Inc."));
         for (name, answer) in [
             ("Turn", "Saturn"),

@@ -32,7 +32,7 @@ const FORMS: &[(u8, &[&str])] = &[
     ]),
     // Keys of earlier releases keep these as part of the name.
     (USUAL & !KEY, &["Ltée", "VOF", "Zrt"]),
-    (DENY_LIST | SUFFIX, &["BVBA", "EURL", "SASU", "SPRL", "Tbk"]),
+    (DENY_LIST | SUFFIX, &["BVBA", "d.o.o", "EURL", "SASU", "SPRL", "Tbk"]),
     // Without punctuation these are also names or initials, so `Acme, SAS` in a deny list is two terms.
     ((USUAL & !DENY_LIST) | CERTAIN, &["AB"]),
     (USUAL & !DENY_LIST, &["A/S", "a.s", "ApS", "AS", "ASA", "CIC", "e.V", "eG", "S.A.S", "S.p.A", "SAS", "SE", "SpA", "UG"]),

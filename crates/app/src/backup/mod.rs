@@ -236,7 +236,7 @@ async fn write(
 place.shares_disk_with(&source.storage.data).then(|| format!("{option} is on the same disk as the data directory, so the loss of that disk loses the backup too"))
 });
     let repaired = listed(pool.repaired.iter().copied()).map(|parts| format!("{parts} in --to was damaged, and has been replaced from the vault; check that disk or bucket"));
-    let decayed = listed(pool.damaged_in_vault()).map(|parts| format!("{parts} is damaged in the service's vault. The backup has a sound copy under the same name in --to; copy it back"));
+    let decayed = listed(pool.damaged_in_vault()).map(|parts| format!("{parts} is damaged or missing in the service's vault. The backup has a sound copy under the same name in --to; copy it back"));
     let warnings =
         [repaired, decayed, plan.warning, shared, undeleted].into_iter().chain(same_disk);
     Ok(Written {

@@ -74,7 +74,7 @@ pub(super) struct Pool<'a> {
     parts: BTreeMap<Part, Stored>,
     /// Parts that the vault has too, or that a backup lists.
     needed: BTreeSet<Part>,
-    /// Parts that have another size in the vault.
+    /// Parts that have another size in the vault, or that are on record and missing there.
     differing: BTreeSet<Part>,
     /// Parts that this run replaced, because they were damaged.
     pub repaired: BTreeSet<Part>,
@@ -174,7 +174,7 @@ impl<'a> Pool<'a> {
         }
     }
 
-    /// The parts that are sound here, and have another size in the vault.
+    /// The parts that are sound here, and are missing or have another size in the vault.
     pub fn damaged_in_vault(&self) -> impl Iterator<Item = Part> {
         self.differing.iter().copied().filter(|part| self.is_checked(*part))
     }
@@ -196,7 +196,9 @@ impl<'a> Pool<'a> {
                     None => self.place.copy_existing(&name, None, None).await?,
                 };
                 stored.checksum = Some(checksum);
-                self.needed.insert(*part);
+                if self.needed.insert(*part) {
+                    self.differing.insert(*part);
+                }
                 writeln!(list, "{name} {} {}", checksum.size, checksum.sha256)
                     .map_err(Failure::service)?;
                 count += 1;

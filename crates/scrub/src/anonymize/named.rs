@@ -18,6 +18,7 @@ use super::replacer::Replacer;
 use super::vocabulary::{self, Vocabulary, Word, core};
 use crate::detect::deny_list::{Role, name_words};
 use crate::detect::generic::is_generic;
+use crate::detect::legal_forms::without_legal_form;
 use crate::fold::{self, Spelling, folded};
 use crate::read::escapes;
 use crate::scan::Scanner;
@@ -225,7 +226,7 @@ fn parts_of(party: &str, vocabulary: Vocabulary<'_>) -> Vec<(String, Strength)> 
             || is_generic(first));
     let whole = if is_unusual { Strength::Distinctive } else { strength(&words) };
     let mut parts = vec![(party.to_owned(), whole)];
-    parts.push((vocabulary::without_legal_form(party).to_owned(), whole));
+    parts.push((without_legal_form(party).to_owned(), whole));
     let singular = short.strip_suffix("ies").map(|stem| format!("{stem}y"));
     let singular = singular.or_else(|| short.strip_suffix('s').map(str::to_owned));
     parts.extend(singular.filter(|it| it.len() > AT_EDGE_FROM).map(|it| (it, Strength::Beginning)));
@@ -244,7 +245,7 @@ fn parts_of(party: &str, vocabulary: Vocabulary<'_>) -> Vec<(String, Strength)> 
             parts.push(((*word).to_owned(), strength));
         }
     }
-    let long = super::forms::split(vocabulary::without_legal_form(party));
+    let long = super::forms::split(without_legal_form(party));
     if let [_, .., before_last, last] = long[..]
         && [before_last, last]
             .iter()

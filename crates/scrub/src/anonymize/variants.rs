@@ -2,7 +2,8 @@
 
 use std::ops::RangeInclusive;
 
-use super::vocabulary::{self, Vocabulary};
+use super::vocabulary::Vocabulary;
+use crate::detect::legal_forms::without_legal_form;
 use crate::{english, frequency};
 
 /// Letters that remain of a shortened word, as of `Laboratory` in `Lab`.
@@ -35,7 +36,7 @@ fn misspelled(word: &str) -> Vec<String> {
 pub(super) fn of(name: &str, vocabulary: Vocabulary<'_>) -> Vec<String> {
     let is_word =
         |text: &str| english::is_word(text) || frequency::is_common_abroad(&text.to_lowercase());
-    let mut words = super::forms::split(vocabulary::without_legal_form(name));
+    let mut words = super::forms::split(without_legal_form(name));
     words.retain(|word| word.starts_with(char::is_uppercase) && *word != "The");
     let mut all = Vec::new();
     if let [first, second, ..] = words[..] {

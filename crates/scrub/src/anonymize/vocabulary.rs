@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use attestry_vocabulary::legal_forms::{EVIDENCE, SUFFIX, used_for};
 
 use super::forms::split;
-use crate::detect::legal_forms::folded_forms;
+use crate::detect::legal_forms::without_legal_form;
 use crate::detect::people::{Lexicon, class};
 use crate::english;
 use crate::fold::folded;
@@ -217,17 +217,6 @@ pub(super) fn is_document_title(word: &str) -> bool {
     let word = folded(word);
     word.len() > "ordnung".len() && word.ends_with("ordnung")
         || TITLES.split_whitespace().any(|title| title == word)
-}
-
-/// A name without the legal form that it ends in.
-pub(super) fn without_legal_form(name: &str) -> &str {
-    /// Most words of a form, as in `S. A. de C. V.`
-    const FORM_WORDS_MAX: usize = 5;
-    static SUFFIXES: LazyLock<HashSet<String>> = LazyLock::new(|| folded_forms(SUFFIX));
-    let name = name.trim_end_matches('.');
-    let spaces = name.rmatch_indices(char::is_whitespace).take(FORM_WORDS_MAX).map(|(at, _)| at);
-    let start = spaces.filter(|at| SUFFIXES.contains(&folded(&name[*at..]))).min();
-    start.map_or(name, |at| name[..at].trim_end_matches([',', ' ']))
 }
 
 /// The words of a name without its legal form, kind of institution and conjunctions.

@@ -6,11 +6,12 @@ use std::ops::Range;
 use std::sync::LazyLock;
 
 use aho_corasick::AhoCorasick;
-use attestry_vocabulary::legal_forms::{DENY_LIST, SUFFIX, used_for};
+use attestry_vocabulary::legal_forms::{DENY_LIST, PREFIX, SUFFIX, used_for};
 use sha2::{Digest as _, Sha256};
 
-use super::legal_forms::folded_forms;
+use super::legal_forms::{folded_forms, without_legal_form};
 use crate::fold::{self, Spelling, folded};
+use crate::frequency::is_ordinary_word;
 
 /// Domain tag that starts the bytes hashed into the digest of a deny-list.
 const TAG: &[u8] = b"attestry/scrub-deny-list/v1";
@@ -191,6 +192,8 @@ impl DenyList {
             terms.entry(key).or_insert_with(|| term.to_owned());
             if terms.len() <= MAX_TERMS {
                 keys.extend(keys_of(term, has_names));
+                let company = company_name(term).filter(|_| has_names);
+                keys.extend(company.into_iter().flat_map(|name| keys_of(name, false)));
             }
         }
         let too_many = DenyListError::TooMany { found: terms.len(), limit: MAX_TERMS };
@@ -282,6 +285,23 @@ pub(crate) fn name_words(term: &str) -> Option<Vec<&str>> {
         && last.len() >= 2
         && !is_name_suffix(&last);
     is_name.then_some(words)
+}
+
+/// A company's name without its legal forms, unless only ordinary words are left, as of `Target Corporation`.
+fn company_name(term: &str) -> Option<&str> {
+    let mut name = term;
+    // `GmbH & Co. KG` has three.
+    for _ in 0..3 {
+        name = without_legal_form(name).trim_end_matches([' ', '&']);
+    }
+    let name = match name.split_once(' ') {
+        Some((form, rest)) if used_for(PREFIX).any(|it| it == form.replace('.', "")) => rest,
+        _ => name,
+    };
+    let is_distinct =
+        |word: Range<usize>| word.len() > 3 && !is_ordinary_word(&folded(&name[word]));
+    let has_form = folded(name) != folded(term);
+    (has_form && fold::words(name).into_iter().any(is_distinct)).then_some(name)
 }
 
 fn keys_of(term: &str, has_names: bool) -> Vec<(String, Form, Spelling)> {
@@ -467,6 +487,23 @@ mod tests {
         for name in ["SAS", "Asa", "Spa", "AB"] {
             assert_eq!(terms(&format!("Acme, {name}")), 2, "{name}");
         }
+    }
+
+    #[test]
+    fn a_company_is_found_without_its_legal_form() {
+        for term in [
+            "Lumivert, SARL",
+            "Lumivert Ltd.",
+            "Lumivert GmbH & Co. KG",
+            "N.V. Lumivert",
+            "PT Lumivert Tbk",
+        ] {
+            assert_eq!(hits(&[term], "We advised Lumivert Limited."), ["Lumivert"], "{term}");
+        }
+        assert!(
+            hits(&["Target Corporation", "SAS Institute"], "The institute missed its target.")
+                .is_empty()
+        );
     }
 
     #[test]

@@ -44,7 +44,10 @@ impl Directory {
 
     /// The organization that has this name, alias or former name.
     pub(crate) fn find(&self, name: &str) -> Option<&Organization> {
-        keys(name).iter().find_map(|key| self.by_name.get(self.by_key.get(key)?))
+        let find = |keys: BTreeSet<String>| {
+            keys.iter().find_map(|key| self.by_name.get(self.by_key.get(key)?))
+        };
+        find(keys(name)).or_else(|| find(keys_with_any_form(name)))
     }
 
     pub(crate) fn get(&self, name: &str) -> Option<&Organization> {

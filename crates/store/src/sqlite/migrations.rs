@@ -83,7 +83,7 @@ pub(crate) fn tokens() -> Migrator {
 
 /// Steps of `search.db`.
 pub(crate) fn search() -> Migrator {
-    steps!("search": "0001_search", "0002_numbers", "0003_blocks", "0004_texts", "0005_sketches", "0006_attempts", "0007_late_texts", "0008_phrases")
+    steps!("search": "0001_search", "0002_numbers", "0003_blocks", "0004_texts", "0005_sketches", "0006_attempts", "0007_late_texts", "0008_phrases", "0009_listed_names")
 }
 
 /// A step has the number of its file.

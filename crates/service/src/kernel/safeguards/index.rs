@@ -36,6 +36,8 @@ pub(crate) struct Submitters {
     pub originals: BTreeSet<Thumbprint>,
     /// Those that had submitted a copy by then.
     pub copies: BTreeSet<Thumbprint>,
+    /// Those whose submission a case has erased since the ban was last lifted.
+    pub erased: BTreeSet<Thumbprint>,
 }
 
 impl JournalIndex {
@@ -71,12 +73,16 @@ impl JournalFacts {
                     leaves.remove(&refused.leaf.0);
                 }
             }
-            Some(Safeguard::Banned(Banned { owner, files, copy_owners, .. })) => {
+            Some(Safeguard::Banned(Banned { owner, claim, files, copy_owners, .. })) => {
                 for file in files {
                     let submitters = self.submitters.entry(file.0).or_default();
                     submitters.originals.extend(owner.map(|it| it.0));
                     submitters.copies.extend(copy_owners.iter().map(|it| it.0));
+                    submitters.erased.extend(owner.filter(|_| claim.is_none()).map(|it| it.0));
                 }
+            }
+            Some(Safeguard::Lifted(lifted)) => {
+                self.submitters.entry(lifted.file.0).and_modify(|it| it.erased.clear());
             }
             _ => {}
         }

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use attestry_platform::limits::USES_MAX;
 use attestry_proof::{
     hash::Hash,
-    key::Thumbprint,
     payload::{
         access::{AccessAct, AccessObject, AccessPurpose, SessionMethod},
         case::CaseState,
@@ -147,14 +146,36 @@ impl LegalService {
             what: "ban by your program on the file",
             id: sha256.to_hex(),
         };
+        let refusal = |rule: &str, says: &str| {
+            ServiceError::Forbidden(Box::new(crate::kernel::refusal::Refusal {
+                action: Action::HandleCases,
+                bundle: self.kernel.policies().digest(),
+                rules: vec![rule.to_owned()],
+                says: says.to_owned(),
+            }))
+        };
+        // A file has one ban, however many programs have erased it.
+        let is_unknown = submitters.erased.is_empty() && case.is_none();
+        let mut programs = BTreeSet::new();
+        for owner in if is_unknown { &submitters.originals } else { &submitters.erased } {
+            programs.extend(self.kernel.ledger.key(*owner).await?.map(|key| key.program));
+        }
+        if !self.kernel.handles_all_programs(caller)
+            && programs.iter().any(|it| *it != caller.program)
+        {
+            let says = "another program has banned this file too, so a legal officer of operations must lift the ban";
+            return Err(if programs.contains(&caller.program) {
+                refusal("lift-by-operations", says)
+            } else {
+                elsewhere()
+            });
+        }
         let record = match case {
             Some(case) => match self.case_for(caller, case).await {
                 Err(ServiceError::NotFound { .. }) => return Err(elsewhere()),
                 record => record?.id,
             },
-            None if self.is_foreign_ban(caller, &submitters.originals).await? => {
-                return Err(elsewhere());
-            }
+
             None => self.identity.program(&caller.program).await?.id,
         };
         let holders = self.intake.holders(record, &[sha256], u32::MAX).await?;
@@ -168,12 +189,8 @@ impl LegalService {
             }
         }
         if is_own {
-            return Err(ServiceError::Forbidden(Box::new(crate::kernel::refusal::Refusal {
-                action: Action::HandleCases,
-                bundle: self.kernel.policies().digest(),
-                rules: vec!["lift-by-another-person".to_owned()],
-                says: "you submitted this file or the work that its case is about, so another officer must lift the ban".into(),
-            })));
+            let says = "you submitted this file or the work that its case is about, so another officer must lift the ban";
+            return Err(refusal("lift-by-another-person", says));
         }
         let note = format!("Ban lifted {sha256}: {}", reason.trim());
         let note = Line::new(&note).map_err(|_| malformed("use at most 120 characters".into()))?;
@@ -182,21 +199,6 @@ impl LegalService {
             .note_access(caller, record, (AccessAct::View, AccessObject::Record), &stated)
             .await?;
         self.clearance.lift(ban.fingerprint, sha256).await
-    }
-
-    /// Whether a ban whose case is lost belongs to another program than the officer's. `owners` submitted the banned work.
-    async fn is_foreign_ban(
-        &self,
-        officer: &KeyRecord,
-        owners: &BTreeSet<Thumbprint>,
-    ) -> Result<bool, ServiceError> {
-        let mut programs = BTreeSet::new();
-        for owner in owners {
-            programs.extend(self.kernel.ledger.key(*owner).await?.map(|key| key.program));
-        }
-        Ok(!programs.is_empty()
-            && !programs.contains(&officer.program)
-            && !self.kernel.handles_all_programs(officer))
     }
 }
 

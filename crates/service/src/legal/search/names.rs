@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use attestry_drafting::organizations::{OrganizationName, keys};
+use attestry_drafting::organizations::{OrganizationName, keys, keys_with_any_form};
 use attestry_scrub::is_ordinary_word;
 
 use crate::{
@@ -35,6 +35,18 @@ pub(super) fn as_name(alternative: &str) -> Option<&str> {
 /// How an organization is found by one of its names.
 fn patterns_of_name(written: &str) -> Vec<Pattern> {
     let name = OrganizationName::parse(written);
+    let mut patterns = patterns_of_spelling(written, &name);
+    if name.bare_words() != name.words {
+        let bare = OrganizationName { words: name.bare_words().to_vec(), ..name.clone() };
+        patterns.extend(patterns_of_spelling(written, &bare));
+    }
+    if !patterns.is_empty() {
+        patterns.push(Pattern::RareParties(&keys_with_any_form(written) - &name.keys()));
+    }
+    patterns
+}
+
+fn patterns_of_spelling(written: &str, name: &OrganizationName) -> Vec<Pattern> {
     let keys = Vec::from_iter(name.keys().into_iter().filter(|key| key.chars().count() > 1));
     let is_initialism =
         name.words.len() == 2 && (written.contains('&') || written.contains(" and "));
