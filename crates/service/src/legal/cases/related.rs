@@ -170,7 +170,7 @@ impl LegalService {
                 elsewhere()
             });
         }
-        let record = match case {
+        let record = match case.filter(|_| programs.len() <= 1) {
             Some(case) => match self.case_for(caller, case).await {
                 Err(ServiceError::NotFound { .. }) => return Err(elsewhere()),
                 record => record?.id,
