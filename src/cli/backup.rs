@@ -43,6 +43,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         "  objects  {}, {} copied now",
         written.objects, written.objects_copied
     ));
+    if let Some(replica) = &written.replica {
+        output.line(format_args!("  replica  later changes go to {replica}"));
+    }
     for id in &written.expired {
         output.line(format_args!("  deleted  {id}"));
     }

@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use attestry_app::restore::{Request, Store, drill, restore};
+use attestry_app::restore::{Replayed, Request, Store, drill, restore};
 use attestry_service::recovery::Recovered;
 
 use super::{
@@ -26,8 +26,8 @@ pub struct Arguments {
     /// The --keys-to of the backup.
     #[arg(long, value_name = "SRC", requires = "from")]
     keys_from: Option<String>,
-    /// Only test the backup, and report whether it is whole. No store of the service is used, whatever the options,
-    /// variables and configuration file say. It needs room for the databases in TMPDIR.
+    /// Only test the backup, and report whether it is whole. It reads the replica, if one is named. No other store of the
+    /// service is used, whatever the options, variables and configuration file say. It needs room for the databases in TMPDIR.
     #[arg(long, requires = "from", conflicts_with = "accept_damage")]
     drill: bool,
     /// New name under which the log continues if entries or the guard are lost. Never reuse a name.
@@ -93,6 +93,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     if let Some(backup) = &restored.backup {
         output.good(format_args!("verified and restored the backup {backup}"));
     }
+    restored.replica.iter().for_each(|replayed| show_replayed(replayed, output));
     if let Some(damage) = &restored.damage {
         output.line(format_args!(
             "Restored with damage. {damage}\nFor the whole list, run: attestry fsck"
@@ -122,7 +123,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     } else if let Some(fingerprint) = &fingerprint {
         output.line(format_args!("The new fingerprint is {fingerprint}."));
     }
-    if restored.backup.is_some() || restored.succession.is_some() {
+    let is_complete = restored.replica.as_ref().is_some_and(Replayed::is_complete);
+    if restored.backup.is_some() && !is_complete || restored.succession.is_some() {
         output.line(
             "Sessions, open invitations and service accounts have ended: invite and create them again. \
              Drafts that are newer than the data are lost.",
@@ -152,7 +154,7 @@ fn run_drill(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure
         // Dropping the drill deletes its directory, which holds the log's secret keys.
         let interrupted = attestry_terminal::stop_signal()?;
         tokio::select! {
-            drilled = drill(source, arguments.storage.allows_instance_credentials()) => drilled,
+            drilled = drill(source, arguments.storage.replica(), arguments.storage.allows_instance_credentials()) => drilled,
             () = interrupted => Err(Failure::service("the drill was interrupted")),
         }
     })?;
@@ -160,13 +162,31 @@ fn run_drill(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure
         None => output
             .good(format_args!("the backup {} is whole, and every file decrypts", drilled.backup)),
         Some(damage) => {
-            output.line(format_args!("The backup {} is DAMAGED. {damage}", drilled.backup))
+            let or_replica = if drilled.replica.is_some() { " or its replica" } else { "" };
+            output.line(format_args!(
+                "The backup {}{or_replica} is DAMAGED. {damage}",
+                drilled.backup
+            ))
         }
     }
     output.line(format_args!("  origin   {}", drilled.origin));
     output.line(format_args!("  entries  {}", drilled.entries));
     output.line(format_args!("  taken    {}", drilled.created_at));
-    output.line("This was a drill: nothing was restored, and no store of the service was used.");
+    drilled.replica.iter().filter(|it| it.is_complete()).for_each(|it| show_replayed(it, output));
+    if let Some([earlier, later]) = &drilled.compared {
+        output.good(format_args!(
+            "the backup {earlier} and the replica give exactly the backup {later}"
+        ));
+    }
+    if let Some(location) = &drilled.untested_replica {
+        output.caution(format_args!(
+            "The replica was not tested. To test it, add: --replica {location}"
+        ));
+    }
+    output.line(match drilled.replica {
+        Some(_) => "This was a drill: nothing was restored, and the replica was only read.",
+        None => "This was a drill: nothing was restored, and no store of the service was used.",
+    });
     output.json(&drilled);
     Ok(if drilled.whole { ExitCode::SUCCESS } else { ExitCode::from(REFUSED) })
 }
@@ -232,5 +252,17 @@ fn show(applied: &Recovered, output: &Output) {
             .cases
             .iter()
             .for_each(|case| output.line(format_args!("  attestry case show {case}")));
+    }
+}
+
+fn show_replayed(replayed: &Replayed, output: &Output) {
+    let Replayed { entries, transactions, gap } = replayed;
+    let added = format!("{entries} entries in {transactions} transactions after the backup");
+    match gap {
+        None => output.good(format_args!("the replica is complete, with {added}")),
+        Some(gap) => output.caution(format_args!(
+            "The replica is incomplete: {gap}. It gave {added}, and any later change is lost. It protects nothing \
+             until you start the service and take a backup."
+        )),
     }
 }

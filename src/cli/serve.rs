@@ -28,6 +28,7 @@ use attestry_http::{EntriesAccess, oidc::settings::OidcSettings, server::TlsFile
 use attestry_proof::format::FormatVersion;
 use attestry_service::{
     Service,
+    installation::Replication,
     intake::browser_module::{BrowserModule, ModuleError},
     jobs::Tick,
     kernel::quotas::Quotas,
@@ -334,6 +335,12 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     output.line(format_args!("  fingerprint  {}", super::trust::fingerprint(log.verifier_key())));
     output.line(format_args!("  API          {}/docs", listening.base_url()));
     output.line(format_args!("  workers      {workers}"));
+    let replication = listening.service().audit.replication().await.map_err(Failure::service)?;
+    let replication = replication.map(|(state, _)| state);
+    if let Some(state) = replication {
+        let advice = if state == Replication::Current { "" } else { "; run: attestry doctor" };
+        output.line(format_args!("  replica      {}{advice}", state.finding().detail));
+    }
     if listening.service().browser_module().is_none() {
         output.line("  module       none, so the browser uploads contractors' originals; run: attestry doctor");
     }
@@ -362,6 +369,7 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
         "entries": head.size.0,
         "format_version": format,
         "workers": workers,
+        "replica": replication.map(Replication::label),
         "node": listening.service().is_node(),
         "log_key": log.verifier_key().to_string(),
         "fingerprint": super::trust::fingerprint(log.verifier_key()),

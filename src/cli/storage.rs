@@ -10,6 +10,7 @@ use attestry_app::{
     backends::{Backends, Kek},
     config::Storage,
     database::{self, DatabaseError, Purpose},
+    replica::Setting,
 };
 use attestry_log::guard::GuardError;
 use attestry_platform::{clock::SystemClock, settings};
@@ -40,6 +41,10 @@ pub struct StorageArguments {
     /// backups. Default: DATA.guard.
     #[arg(long, value_name = "DIR|URL")]
     guard: Option<PathBuf>,
+    /// Directory on another machine's disk, or s3://BUCKET/PREFIX, that gets every change before it is acknowledged. With
+    /// it and a backup, a restore loses nothing. For SQLite only. "none" goes on without the replica that there was.
+    #[arg(long, value_name = "PLACE", value_parser = Setting::parse)]
+    replica: Option<Setting>,
     /// PostgreSQL database for the ledger and keyring, as postgres://USER@HOST/DATABASE. Default: SQLite files in the
     /// data directory.
     #[arg(long, value_name = "URL")]
@@ -78,13 +83,21 @@ impl StorageArguments {
         Storage::new(self.data.clone(), self.guard.clone().filter(|it| as_url(it).is_none()))
     }
 
+    pub fn replica(&self) -> Setting {
+        self.replica.clone().unwrap_or_default()
+    }
+
     pub const fn has_guard(&self) -> bool {
         self.guard.is_some()
     }
 
     /// Whether any store is outside the data directory and its default guard.
     pub const fn has_other_stores(&self) -> bool {
-        self.has_guard() || self.database.is_some() || self.vault.is_some() || self.kek.is_some()
+        self.has_guard()
+            || self.database.is_some()
+            || self.vault.is_some()
+            || self.kek.is_some()
+            || self.replica.is_some()
     }
 
     pub const fn allows_instance_credentials(&self) -> bool {
@@ -110,10 +123,11 @@ impl StorageArguments {
         }))
     }
 
-    /// The vault, the guard and the root key that were named, without a database. No request is sent.
+    /// The vault, the guard, the replica and the root key that were named, without a database. No request is sent.
     pub fn backends(&self) -> Result<Backends, Failure> {
         let (vault, guard) = (self.vault.as_deref(), self.guard.as_deref().and_then(as_url));
         Backends::new(vault, guard, self.kek()?, self.s3_instance_credentials)
+            .map(|backends| backends.with_replica(self.replica()))
             .map_err(Failure::usage)
     }
 

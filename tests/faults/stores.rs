@@ -143,6 +143,10 @@ impl<L: Ledger> Ledger for FaultyLedger<L> {
         self.inner.notices()
     }
 
+    fn replica(&self) -> Option<std::sync::Arc<attestry_store::replica::Link>> {
+        self.inner.replica()
+    }
+
     fn built_in(&self) -> Option<&dyn attestry_store::full::BuiltIn> {
         self.inner.built_in()
     }

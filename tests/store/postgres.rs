@@ -24,7 +24,7 @@ async fn both_engines_have_the_same_columns_indexes_and_triggers() {
     const SQLITE: &str = "SELECT name FROM sqlite_schema WHERE type IN ('index', 'trigger') AND sql IS NOT NULL
         UNION SELECT own.name || '.' || part.name || ' ' || part.type
         FROM sqlite_schema AS own, pragma_table_info(own.name) AS part
-        WHERE own.type = 'table' AND own.name NOT IN ('_sqlx_migrations', 'sqlite_sequence', 'pending_steps')";
+        WHERE own.type = 'table' AND own.name NOT LIKE 'replica%' AND own.name NOT IN ('_sqlx_migrations', 'sqlite_sequence', 'pending_steps')";
     const POSTGRES: &str = "SELECT indexname::text FROM pg_indexes WHERE schemaname = current_schema()
             AND indexname NOT IN (SELECT conname FROM pg_constraint)
         UNION SELECT trigger_name::text FROM information_schema.triggers WHERE trigger_schema = current_schema()

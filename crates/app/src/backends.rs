@@ -18,7 +18,7 @@ use attestry_vault::{FileKek, KekError, KeyEncryption, local_objects};
 use object_store::ObjectStore;
 
 use super::{StartError, make_private};
-use crate::config::Storage;
+use crate::{config::Storage, replica::Setting};
 
 /// The stores of an installation. The default is SQLite and the directories of its [`Storage`].
 #[derive(Default)]
@@ -27,6 +27,7 @@ pub struct Backends {
     pub(super) vault: Option<Bucket>,
     pub(super) guard: Option<Bucket>,
     pub(super) kek: Option<Kek>,
+    pub(super) replica: Setting,
     pub(super) new_log_format: Option<FormatVersion>,
     /// Whether a start must fail instead of creating a log.
     pub(super) refuses_new_log: bool,
@@ -48,6 +49,7 @@ pub enum Kek {
 pub enum BucketRole {
     Vault,
     Guard,
+    Replica,
     Backup,
     BackupKeys,
 }
@@ -57,6 +59,7 @@ impl BucketRole {
         match self {
             Self::Vault => "ATTESTRY_VAULT_",
             Self::Guard => "ATTESTRY_GUARD_",
+            Self::Replica => "ATTESTRY_REPLICA_",
             Self::Backup => "ATTESTRY_BACKUP_",
             Self::BackupKeys => "ATTESTRY_BACKUP_KEYS_",
         }
@@ -64,7 +67,7 @@ impl BucketRole {
 
     /// Whether this is the name of such a variable.
     pub fn has_variable(name: &str) -> bool {
-        let roles = [Self::Vault, Self::Guard, Self::Backup, Self::BackupKeys];
+        let roles = [Self::Vault, Self::Guard, Self::Replica, Self::Backup, Self::BackupKeys];
         roles
             .iter()
             .any(|role| name.strip_prefix(role.prefix()).is_some_and(S3Settings::is_variable))
@@ -104,6 +107,13 @@ impl Backends {
     #[must_use]
     pub fn with_new_log_format(self, version: Option<FormatVersion>) -> Self {
         Self { new_log_format: version, ..self }
+    }
+
+    /// Sets where the replica is.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_replica(self, replica: Setting) -> Self {
+        Self { replica, ..self }
     }
 
     /// Makes a start fail if the stores have no log yet.

@@ -41,6 +41,11 @@ impl Storage {
         self.data.join("keyring.db")
     }
 
+    /// The ledger's and the keyring's database.
+    pub(crate) fn databases(&self) -> [PathBuf; 2] {
+        [self.ledger(), self.keyring()]
+    }
+
     /// Key-encryption keys, one file for each epoch.
     #[must_use]
     pub fn key_encryption_keys(&self) -> PathBuf {

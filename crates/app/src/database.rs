@@ -180,6 +180,11 @@ pub async fn migrate(
     if !is_switched && !has_sqlite(storage) {
         return Err(nothing());
     }
+    if let Ok(Some(replica)) = crate::replica::setting::recorded(storage) {
+        return Err(DatabaseError::Mismatch(format!(
+            "{data} has a replica in {replica}, which only SQLite can use. Start the service once with --replica none, and run this again"
+        )));
+    }
     let _lock = DirectoryLock::acquire(&storage.data)?;
     let database = Database::claim(address).await?;
     let imported = match database.contents() {

@@ -130,9 +130,19 @@ pub enum StartError {
     },
 }
 
+/// Carries a failure to [`start_failure`]. `StartError` is exhaustive and released, so it cannot get a variant for it.
+pub(crate) fn start_error(failure: Failure) -> StartError {
+    StartError::Store(StoreError::Engine(sqlx::Error::Configuration(Box::new(failure))))
+}
+
 /// Classifies a start-up error: invalid settings are a usage error, and anything else is a service failure.
 pub fn start_failure(error: StartError) -> Failure {
     match error {
+        StartError::Store(StoreError::Engine(sqlx::Error::Configuration(cause)))
+            if cause.is::<Failure>() =>
+        {
+            cause.downcast().map_or_else(Failure::service, |failure| *failure)
+        }
         StartError::Listen(
             ListenError::PlainBeyondLoopback { .. }
             | ListenError::NoPublicUrl { .. }

@@ -8,7 +8,7 @@ use attestry_platform::keys::LogSigners;
 use attestry_proof::size::TreeSize;
 
 use super::{StartError, backends::Backends};
-use crate::config::Storage;
+use crate::{config::Storage, error::start_error, replica::archive::require_vacant};
 
 /// Refuses to create a log where one existed, before writing any file.
 pub(super) fn refuse_second_log(
@@ -29,6 +29,17 @@ pub(super) fn refuse_second_log(
         true => Err(StartError::KeysInUse { keys }),
         false => Ok(()),
     }
+}
+
+/// Refuses to create a log if the replica's place is in use, as when the data of its log is lost.
+pub(super) async fn refuse_used_replica(
+    storage: &Storage,
+    backends: &Backends,
+) -> Result<(), StartError> {
+    // An interrupted first start has claimed it for these keys.
+    let location = backends.replica.location().filter(|_| !storage.log_keys().is_dir());
+    let Some(location) = location else { return Ok(()) };
+    require_vacant(location, backends).await.map_err(start_error)
 }
 
 /// Refuses to create a log if the operator has ruled that out. If the data and the guard are both on a disk that is not

@@ -20,7 +20,7 @@ use attestry_proof::{
     size::TreeSize,
 };
 use attestry_service::{
-    installation::{self, Finding, Verdict},
+    installation::{self, Finding, Replication, Verdict},
     kernel::health::Dependency,
 };
 use attestry_store::{
@@ -35,7 +35,13 @@ use crate::{
     StartError,
     backends::{Backends, Kek},
     config::{Identity, Listen, Storage},
-    database, restore,
+    database,
+    replica::{
+        self,
+        archive::{Archive, require_vacant},
+        setting,
+    },
+    restore,
 };
 
 /// With less free space, the check warns.
@@ -94,11 +100,45 @@ impl Stores {
             Dependency::KeyService => {
                 (self.root_key().await, "Check --kek, and its disk or the key service's token.")
             }
+            Dependency::Replica => {
+                (self.replica().await, "Check --replica, and its disk or the AWS_* variables.")
+            }
             _ => {
                 (Err("this version cannot check it".into()), "Ask /health of the running service.")
             }
         };
         checked.unwrap_or_else(|error| Verdict::Failed.because(error, next_step))
+    }
+
+    async fn replica(&self) -> Checked {
+        let (storage, backends) = (&self.storage, &self.backends);
+        backends.replica.check(storage, self.address.is_none())?;
+        let Some(location) = backends.replica.location() else {
+            if self.address.is_some() {
+                return Ok(Finding::ok("not needed: PostgreSQL has its own replication"));
+            }
+            return Ok(Replication::Missing.finding());
+        };
+        let is_recorded = setting::recorded(storage)?.is_some_and(|it| it == location);
+        let is_unused = !is_recorded && !location.contains("://") && !Path::new(location).exists();
+        if is_unused || !self.has_log() {
+            require_vacant(location, backends).await?;
+            return Ok(Replication::Unprotected.finding());
+        }
+        let archive =
+            Archive::open(location, backends, &LogSigners::read(&storage.log_keys())?, false)?;
+        let found = replica::locate(storage, &archive, is_recorded).await?;
+        archive.place.path().map(require_writable).transpose()?;
+        let backed_up_at = found.and_then(|(position, _)| position.backed_up_at);
+        Ok(match Replication::since(backed_up_at, SystemClock.now().timestamp()) {
+            Replication::Current if archive.place.shares_disk_with(&storage.data) => {
+                Verdict::Warning.because(
+                    "it is on the same disk as the data directory, and would be lost with it",
+                    "Give --replica a bucket or another machine's disk, and take a backup.",
+                )
+            }
+            state => state.finding(),
+        })
     }
 
     pub async fn backups(&self) -> Finding {

@@ -20,6 +20,8 @@ mod pairing;
 mod presence;
 pub mod reload;
 pub mod relocate;
+#[doc(hidden)]
+pub mod replica;
 pub mod restore;
 mod sqlite_files;
 mod stores;
@@ -63,10 +65,13 @@ use attestry_store::{full::FullLedger, ledger::Ledger};
 use attestry_vault::{Vault, VaultError, VaultParts, remove_unfinished};
 use attestry_web as web;
 
-use self::{backends::Backends, stores::Stores};
+use self::{backends::Backends, error::start_error, stores::Stores};
 use crate::config::{DEFAULT_ORIGIN, Identity, Listen, Storage};
 
 pub use self::error::{StartError, start_failure};
+
+/// What a directory may hold and still count as empty.
+const HARMLESS: [&str; 2] = ["lock", "lost+found"];
 
 /// Grace period for running jobs at shutdown.
 const JOBS_END_WITHIN: Duration = Duration::from_secs(10);
@@ -157,9 +162,11 @@ impl Application {
         let is_empty = !backends.has_ledger(storage);
         let paired = backends.check_locations(storage, !is_empty);
         paired.map_err(|error| pairing::unusable(storage, error))?;
+        backends.replica.check(storage, backends.database().is_none()).map_err(start_error)?;
         if is_empty {
             first_start::require_allowed(storage, &backends)?;
             first_start::refuse_second_log(storage, &backends, identity.origin.as_deref())?;
+            Box::pin(first_start::refuse_used_replica(storage, &backends)).await?;
         }
         make_private(&storage.data)?;
         let lock = DirectoryLock::acquire(&storage.data)?;
@@ -224,6 +231,7 @@ impl Application {
                 full.formats().set_format_version(version).await?;
             }
         }
+        let guard = Box::pin(stores.replicate(storage, backends, &signers, guard)).await?;
         let policies = policies.for_format(full.formats().format_version().await?);
         let log = Open {
             origin: origin.clone(),
@@ -235,6 +243,10 @@ impl Application {
         };
         let first = genesis::genesis(&signers, &origin, policies.files(), clock.now())?;
         let log = log.run(|| first).await?;
+        // Only now is the data known to be current.
+        if matches!(backends.replica, replica::Setting::Off) {
+            Box::pin(replica::end(storage, backends, &signers)).await.map_err(start_error)?;
+        }
         if !backends.has_remote_guard() {
             presence::mark_guard(&storage.guard);
         }
@@ -470,12 +482,12 @@ async fn open_vault(
     entropy: &Arc<dyn Entropy>,
 ) -> Result<Vault, StartError> {
     let keyring = stores.open_keyring(storage).await?;
-    let objects = backends.objects(storage)?;
+    let objects = stores.replicated_objects(backends.objects(storage)?);
     if !backends.has_remote_vault() {
         let path = storage.vault();
         remove_unfinished(&path).map_err(|source| StartError::Vault { path, source })?;
     }
-    let (files, kek) = (stores.files(), backends.kek(storage)?);
+    let (files, kek) = (stores.files(), stores.replicated_kek(backends.kek(storage)?));
     let parts = VaultParts { keyring, files, kek, objects, entropy: Arc::clone(entropy) };
     Ok(Vault::open(parts).await?)
 }

@@ -28,6 +28,7 @@ pub async fn with_service<T>(
     }
     restore::refuse_unfinished(storage).map_err(Failure::usage)?;
     backends.check_locations(storage, true).map_err(Failure::usage)?;
+    backends.replica.check(storage, backends.database().is_none())?;
     let _lock = DirectoryLock::acquire(&storage.data).map_err(|error| {
         Failure::usage(format!("{error}; stop the service, then run this again"))
     })?;
@@ -55,7 +56,7 @@ pub async fn with_service<T>(
             service.close().await;
             outcome
         }
-        Err(error) => Err(Failure::usage(error)),
+        Err(error) => Err(Failure::usage(crate::start_failure(error))),
     };
     stores.close().await;
     outcome

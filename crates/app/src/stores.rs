@@ -2,21 +2,37 @@
 
 use std::sync::Arc;
 
+use attestry_log::guard::Guard;
+use attestry_platform::keys::LogSigners;
 use attestry_proof::size::LeafIndex;
 use attestry_store::{
     files::Files,
     keyring::Keyring,
     ledger::{Ledger, StoreError},
     postgres::{self, Database},
-    sqlite::{files::SqliteFiles, keyring::SqliteKeyring, ledger::SqliteLedger},
+    sqlite::{keyring::SqliteKeyring, ledger::SqliteLedger},
 };
+use attestry_vault::KeyEncryption;
+use object_store::ObjectStore;
 
 use super::StartError;
-use crate::config::Storage;
+use crate::{
+    backends::Backends,
+    config::Storage,
+    error::start_error,
+    replica::{Replica, escrow::Escrow},
+};
 
 pub(super) enum Stores {
-    Sqlite { ledger: Arc<SqliteLedger>, keyring: Option<Arc<SqliteKeyring>> },
-    Postgres { stores: postgres::Stores, _claim: Box<Database> },
+    Sqlite {
+        ledger: Arc<SqliteLedger>,
+        keyring: Option<Arc<SqliteKeyring>>,
+        replica: Option<Box<Replica>>,
+    },
+    Postgres {
+        stores: postgres::Stores,
+        _claim: Box<Database>,
+    },
 }
 
 impl Stores {
@@ -32,7 +48,7 @@ impl Stores {
             None => {
                 Box::pin(crate::sqlite_files::check(storage)).await?;
                 let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await?);
-                Self::Sqlite { ledger, keyring: None }
+                Self::Sqlite { ledger, keyring: None, replica: None }
             }
         })
     }
@@ -46,9 +62,7 @@ impl Stores {
 
     pub(super) fn files(&self) -> Arc<dyn Files> {
         match self {
-            Self::Sqlite { ledger, .. } => {
-                Arc::new(SqliteFiles::new(ledger.writer().clone(), ledger.readers().clone()))
-            }
+            Self::Sqlite { ledger, .. } => Arc::new(ledger.files()),
             Self::Postgres { stores, .. } => stores.files(),
         }
     }
@@ -60,6 +74,7 @@ impl Stores {
     ) -> Result<Arc<dyn Keyring>, StartError> {
         let has_members = !self.ledger().keys(LeafIndex(0), 1).await?.is_empty();
         let keyring: Arc<dyn Keyring> = match self {
+            Self::Sqlite { keyring: Some(keyring), .. } => Arc::clone(keyring) as _,
             Self::Sqlite { keyring, .. } => {
                 let opened = Arc::new(SqliteKeyring::open(&storage.keyring()).await?);
                 *keyring = Some(Arc::clone(&opened));
@@ -71,15 +86,54 @@ impl Stores {
         Ok(keyring)
     }
 
+    /// Starts the replica, if one is named. Returns the guard to use, whose journals are then replicated too.
+    pub(super) async fn replicate(
+        &mut self,
+        storage: &Storage,
+        backends: &Backends,
+        signers: &LogSigners,
+        guard: Arc<dyn Guard>,
+    ) -> Result<Arc<dyn Guard>, StartError> {
+        let Some(location) = backends.replica.location() else { return Ok(guard) };
+        self.open_keyring(storage).await?;
+        let Self::Sqlite { ledger, keyring: Some(keyring), replica } = self else {
+            return Ok(guard);
+        };
+        let started = Replica::start(storage, backends, location, signers, ledger, keyring).await;
+        let started = replica.insert(Box::new(started.map_err(start_error)?));
+        started.guard(guard, ledger).await.map_err(start_error)
+    }
+
+    /// The vault's objects, whose writes reach any replica.
+    pub(super) fn replicated_objects(&self, objects: Arc<dyn ObjectStore>) -> Arc<dyn ObjectStore> {
+        match self {
+            Self::Sqlite { replica: Some(replica), .. } => replica.objects(objects),
+            _ => objects,
+        }
+    }
+
+    /// The key-encryption keys, whose new root keys reach any replica. Open the keyring first.
+    pub(super) fn replicated_kek(&self, kek: Arc<dyn KeyEncryption>) -> Arc<dyn KeyEncryption> {
+        match self {
+            Self::Sqlite { keyring: Some(keyring), .. } => {
+                Arc::new(Escrow::depositing(kek, Arc::clone(keyring)))
+            }
+            _ => kek,
+        }
+    }
+
     pub(super) async fn close(self) {
-        match &self {
-            Self::Sqlite { ledger, keyring } => {
+        match self {
+            Self::Sqlite { ledger, keyring, replica } => {
+                if let Some(replica) = replica {
+                    replica.close().await;
+                }
                 if let Some(keyring) = keyring {
                     keyring.close().await;
                 }
                 ledger.close().await;
             }
-            Self::Postgres { stores, .. } => stores.close().await,
+            Self::Postgres { stores, _claim } => stores.close().await,
         }
     }
 }

@@ -16,7 +16,7 @@ use super::{
     backlog::Backlog,
     limits::{Admission, BodyUse, Limits, Watch},
     metrics::Measurement,
-    outage, problem, refresh,
+    outage, problem, refresh, replica,
 };
 
 /// The state of both.
@@ -56,8 +56,11 @@ pub(super) async fn admit(
     request.extensions_mut().insert(Arc::clone(&front.backlog));
     let place = crate::quota::Place::default();
     request.extensions_mut().insert(place.clone());
+    let is_read = request.method().is_safe();
     let response = match front.admission.admit(&request).await {
-        Ok(_room) => place.hold_during(next.run(request).await),
+        Ok(_room) => {
+            place.hold_during(replica::release(&front.app, is_read, next.run(request).await).await)
+        }
         Err(refusal) => refusal.into_response(),
     };
     if response.status() == StatusCode::TOO_MANY_REQUESTS {

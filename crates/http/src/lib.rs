@@ -20,6 +20,7 @@ pub mod purpose;
 #[doc(hidden)]
 pub mod quota;
 mod refresh;
+mod replica;
 pub mod routes;
 pub mod server;
 pub mod session;

@@ -5,7 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use attestry_service::{ServiceError, kernel::health::Dependency};
+use attestry_service::{ServiceError, installation::Replication, kernel::health::Dependency};
 use axum::{
     extract::{MatchedPath, Request},
     http::{Method, StatusCode},
@@ -94,6 +94,13 @@ async fn count_work(app: &AppState) {
         let backed_up_at = app.service.audit.backed_up_at().await?.unwrap_or(0);
         metrics::gauge!("attestry_backup_timestamp_seconds").set(backed_up_at as f64);
         app.service.log().refuse_if_lost()?;
+        if let Some((state, lag)) = app.service.audit.replication().await? {
+            for it in Replication::ALL {
+                metrics::gauge!("attestry_replica_state", "state" => it.label())
+                    .set(u8::from(it == state));
+            }
+            metrics::gauge!("attestry_replica_lag_seconds").set(lag);
+        }
         let (pending, waiting_s) = app.service.audit.erasure_backlog().await?;
         metrics::gauge!("attestry_erasures_pending").set(pending as f64);
         metrics::gauge!("attestry_erasure_waiting_seconds").set(waiting_s as f64);

@@ -36,6 +36,8 @@ pub enum Divergence {
     Lost,
     /// Another process wrote to a ledger that this one had to itself.
     Superseded,
+    /// Another process continues the log in its replica.
+    TakenOver,
 }
 
 impl Divergence {
@@ -48,6 +50,9 @@ impl Divergence {
             }
             Self::Superseded => {
                 "the log has stopped: another Attestry process has written to the database"
+            }
+            Self::TakenOver => {
+                "the log has stopped: another Attestry process has taken over the replica"
             }
         }
     }
@@ -86,7 +91,7 @@ impl Log {
     /// # Errors
     /// As [`Log::follow`].
     pub async fn head_reaching(&self, size: TreeSize) -> Result<Head, LogError> {
-        if self.shared.guard.is_shared()
+        if self.may_lag()
             && self.head().size < size
             && let Some(committed) = self.shared.ledger.head().await?
         {
@@ -124,20 +129,23 @@ impl Log {
         if self.is_history_lost() { Err(self.shared.stop_reason().into()) } else { Ok(()) }
     }
 
-    /// Whether other processes can move the guard, so that [`Log::reconcile`] should be called regularly.
+    /// Whether the ledger can get ahead of the acknowledged head, through another node or an outage that the log survives.
+    /// [`Log::reconcile`] should then be called regularly.
     #[must_use]
-    pub fn has_shared_guard(&self) -> bool {
-        self.shared.guard.is_shared()
+    pub fn may_lag(&self) -> bool {
+        self.shared.guard.is_shared() || self.shared.ledger.replica().is_some()
     }
 
-    /// Checks the ledger against the guard's present head, and acknowledges a batch that an outage of the guard left
-    /// unacknowledged.
+    /// Checks the ledger against a shared guard's present head, and acknowledges a batch that an outage of the guard or
+    /// the replica left unacknowledged.
     ///
     /// # Errors
     /// As [`Log::follow`].
     pub async fn reconcile(&self) -> Result<(), LogError> {
         self.refuse_if_lost()?;
-        if let Some(recorded) = self.shared.read_guard(Some(self.head())).await? {
+        if self.shared.guard.is_shared()
+            && let Some(recorded) = self.shared.read_guard(Some(self.head())).await?
+        {
             self.shared.require_in_ledger(recorded).await?;
         }
         match self.shared.ledger.head().await? {
@@ -171,21 +179,32 @@ impl Shared {
         Ok(())
     }
 
-    /// After a failure, nothing more is committed until the guard answers again.
+    /// After a failure, nothing more is committed until the guard and the replica answer again.
     pub(super) async fn require_guard(&self) -> Result<(), LogError> {
+        if let Some(replica) = self.ledger.replica() {
+            replica.require_available()?;
+        }
         if self.history.is_guard_failing.load(Ordering::Relaxed) {
             self.ask_guard(|guard| guard.read()).await?;
         }
         Ok(())
     }
 
-    /// Returns once the guard holds `head` or a head that extends it. `base` is the head from which this process grew
-    /// `head`, which spares the proof. Without one, the guard is read first: another node has probably moved it.
+    /// Returns once any replica has `head`, and the guard holds it or a head that extends it. `base` is the head from
+    /// which this process grew `head`, which spares the proof. Without one, the guard is read first: another node has probably moved it.
     pub(super) async fn advance_guard(
         &self,
         head: Head,
         base: Option<Head>,
     ) -> Result<(), LogError> {
+        if let Some(replica) = self.ledger.replica() {
+            // A guard in a bucket exposes a replica that lost its end. A local one may be lost with the machine.
+            if self.guard.is_shared() {
+                replica.flush().await?;
+            } else {
+                replica.flush_and_mark().await?;
+            }
+        }
         let mut known = self.history.recorded.lock().await;
         let mut is_outdated = known.is_none_or(|known| base.is_none() && known.size < head.size);
         loop {
@@ -277,8 +296,8 @@ impl Shared {
         stopped
     }
 
-    /// A local guard is called in place, so only from the sequencer's own threads and while opening. Its failure stops
-    /// the log, because what is on its disk is then unknown.
+    /// A local guard is called in place, which blocks: outside the sequencer's own threads, that happens only while
+    /// opening and catching up. Its failure stops the log, because what is on its disk is then unknown.
     async fn ask_guard<T: Send + 'static>(
         &self,
         ask: impl FnOnce(&dyn Guard) -> Result<T, GuardError> + Send + 'static,
@@ -337,6 +356,11 @@ impl Anchor for Shared {
 
     fn lost(&self, acknowledged: TreeSize, stored: TreeSize) {
         self.lose(acknowledged, stored);
+    }
+
+    fn taken_over(&self) {
+        let reason = "the log was restored or continued elsewhere from its replica. This process serves nothing more";
+        self.diverge(Divergence::TakenOver, reason.to_owned());
     }
 
     fn superseded(&self, stored: TreeSize) {

@@ -450,6 +450,16 @@ pub fn encode(record: &JournalRecord) -> Vec<u8> {
     bytes
 }
 
+/// Reads what [`encode`] wrote.
+#[doc(hidden)]
+#[must_use]
+pub fn decode_one(bytes: &[u8]) -> Option<JournalRecord> {
+    match decode(bytes) {
+        Decoded::Record(record, _) => Some(record),
+        Decoded::CutShort | Decoded::Damaged => None,
+    }
+}
+
 fn decode(bytes: &[u8]) -> Decoded {
     let Some(fixed) = bytes.get(..FIXED_BYTES) else { return Decoded::CutShort };
     let (ids, number) = fixed.split_at(FIXED_BYTES - 4);

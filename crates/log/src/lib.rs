@@ -312,6 +312,13 @@ fn sign_root(signers: &LogSigners, origin: &str, head: Head) -> Result<RootSigna
     Ok(unsigned.attach(signature))
 }
 
+#[doc(hidden)]
+impl From<attestry_store::replica::Outage> for LogError {
+    fn from(outage: attestry_store::replica::Outage) -> Self {
+        Self::NotCommitted(outage.to_string())
+    }
+}
+
 impl From<AppendError> for LogError {
     fn from(error: AppendError) -> Self {
         Self::NotCommitted(error.to_string())

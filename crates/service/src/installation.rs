@@ -117,6 +117,67 @@ pub fn backups(last: Option<i64>, now: i64) -> Finding {
     }
 }
 
+/// How a replica protects a service on SQLite.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Replication {
+    Missing,
+    /// It waits for its first backup.
+    Unprotected,
+    /// Its last backup is so old that the keys to both may soon be deleted.
+    Stale,
+    Failing,
+    Current,
+}
+
+impl Replication {
+    pub const ALL: [Self; 5] =
+        [Self::Missing, Self::Unprotected, Self::Stale, Self::Failing, Self::Current];
+
+    /// The state of a replica that works. Both times are in Unix seconds.
+    #[must_use]
+    pub const fn since(backed_up_at: Option<i64>, now: i64) -> Self {
+        match backed_up_at {
+            None => Self::Unprotected,
+            Some(at) if now - at >= BACKUP_DAYS_MAX * 24 * 3600 => Self::Stale,
+            Some(_) => Self::Current,
+        }
+    }
+
+    /// Its name in `/health` and in metrics.
+    #[must_use]
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Missing => "none",
+            Self::Unprotected => "unprotected",
+            Self::Stale => "stale",
+            Self::Failing => "failing",
+            Self::Current => "ok",
+        }
+    }
+
+    #[must_use]
+    pub fn finding(self) -> Finding {
+        const BACK_UP: &str = "Run `attestry backup` now, and then every day.";
+        match self {
+            Self::Missing => Verdict::Warning.because(
+                "there is none, so losing this machine loses everything since the last backup",
+                "Give --replica a bucket or another machine's disk; see docs/operations/backup-and-restore.md.",
+            ),
+            Self::Unprotected => Verdict::Warning
+                .because("it protects nothing until the next backup", BACK_UP),
+            Self::Stale => Verdict::Warning.because(
+                format_args!("it can be restored only with a backup, and the last one is over {BACKUP_DAYS_MAX} days old"),
+                BACK_UP,
+            ),
+            Self::Failing => Verdict::Failed.because(
+                "it is unavailable, so writes are refused",
+                "Check --replica, and its disk or the AWS_* variables.",
+            ),
+            Self::Current => Finding::ok("it has everything since the last backup"),
+        }
+    }
+}
+
 /// Starts a document worker, and reports how it is confined.
 pub async fn confinement(workers: &Workers) -> Finding {
     let lacking = match workers.confinement().await {

@@ -191,7 +191,7 @@ impl Service {
         if kernel.ledger.nodes().is_some() {
             sweeper.spawn(&kernel, Box::new(jobs::Heartbeat));
         }
-        if kernel.log.has_shared_guard() {
+        if kernel.log.may_lag() {
             sweeper.spawn(&kernel, Box::new(jobs::Reconcile));
         }
         // Requests consult the journal only about what a restore lost.

@@ -23,6 +23,9 @@ pub trait Anchor: Send + Sync {
 
     /// Reports a database that another process has extended to `stored` entries, although this one is not a node.
     fn superseded(&self, _stored: TreeSize) {}
+
+    /// Reports that another process writes to the replica.
+    fn taken_over(&self) {}
 }
 
 /// The link between a database's connections and the log on it. It checks nothing until it has an anchor.
@@ -83,6 +86,13 @@ impl Fence {
         }
         anchor.superseded(stored.size);
         Err(refusal("another Attestry process has written to the database"))
+    }
+
+    /// Stops the log, because another process continues it.
+    pub fn report_rival(&self) {
+        if let Some(anchor) = self.anchor() {
+            anchor.taken_over();
+        }
     }
 
     pub(crate) fn announce_new_server(&self) {

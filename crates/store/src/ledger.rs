@@ -444,6 +444,12 @@ pub trait Ledger: Send + Sync {
         None
     }
 
+    /// The replica that must have a write before anyone learns of it, if there is one.
+    #[doc(hidden)]
+    fn replica(&self) -> Option<std::sync::Arc<crate::replica::Link>> {
+        None
+    }
+
     /// Commits a transaction that stores `filler` and deletes it again, for health checks.
     #[doc(hidden)]
     fn probe_write<'a>(&'a self, _filler: &'a [u8]) -> BoxFuture<'a, Result<(), StoreError>> {

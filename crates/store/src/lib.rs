@@ -31,6 +31,8 @@ pub mod portal;
 pub mod postgres;
 pub mod records;
 pub mod releases;
+#[doc(hidden)]
+pub mod replica;
 pub mod snapshot;
 mod sql;
 pub mod sqlite;

@@ -18,12 +18,14 @@ pub enum Dependency {
     Vault,
     /// What keeps the root key.
     KeyService,
+    /// The replica of a service on SQLite.
+    Replica,
 }
 
 impl Dependency {
     /// Every dependency.
-    pub const ALL: [Self; 5] =
-        [Self::Disk, Self::Database, Self::Guard, Self::Vault, Self::KeyService];
+    pub const ALL: [Self; 6] =
+        [Self::Disk, Self::Database, Self::Guard, Self::Vault, Self::KeyService, Self::Replica];
 
     /// Its label in metrics.
     #[must_use]
@@ -34,6 +36,7 @@ impl Dependency {
             Self::Guard => "guard",
             Self::Vault => "vault",
             Self::KeyService => "key-service",
+            Self::Replica => "replica",
         }
     }
 
@@ -46,6 +49,7 @@ impl Dependency {
             Self::Guard => "the guard is unavailable",
             Self::Vault => "the object store (the vault of files) is unavailable",
             Self::KeyService => "the key service is unavailable",
+            Self::Replica => "the replica is unavailable",
         }
     }
 

@@ -111,6 +111,7 @@ impl Problem {
             Dependency::Vault => "its object store (the vault of files)",
             Dependency::KeyService => "its key service",
             Dependency::Disk => "its disk",
+            Dependency::Replica => "its replica",
         });
         let detail =
             format!("the service cannot reach {}; try again", Vec::from_iter(names).join(" or "));

@@ -8,8 +8,10 @@ use attestry_proof::{
     key::{PublicKey, SIGNATURE_BYTES},
     payload::fields::{Digest, Timestamp},
 };
+use attestry_store::replica::Sequences;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 
 use super::place::{Checksum, Place};
 
@@ -22,6 +24,8 @@ pub(crate) const OBJECTS: &str = "objects.txt";
 pub(crate) const FILES: [&str; 3] = ["ledger.db", "keyring.db", OBJECTS];
 pub(crate) const SIGNING_KEYS: [&str; 3] =
     ["keys/note.pem", "keys/receipt.pem", "keys/service.pem"];
+/// Among a backup's keys: those that decrypt the replica.
+pub(crate) const REPLICA_KEY: &str = "replica.key";
 /// The limit for a manifest or a key file.
 pub(crate) const SMALL_BYTES_MAX: u64 = 64 << 10;
 
@@ -43,6 +47,20 @@ pub(crate) struct Manifest {
     pub files: BTreeMap<String, Checksum>,
     /// In its folder at `--keys-to`.
     pub keys: BTreeMap<String, Checksum>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replica: Option<ChainStart>,
+}
+
+/// Where a replica's chain continues a backup.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct ChainStart {
+    /// Where the replica was, for messages.
+    pub location: String,
+    pub chain: Uuid,
+    /// The backup has everything up to the end of this segment.
+    pub segment: u64,
+    /// The last transactions that it has.
+    pub sequences: Sequences,
 }
 
 /// A manifest whose signature is still to be checked, with a key from the other destination.

@@ -6,6 +6,7 @@
 //! copy.
 
 pub(super) mod catalog;
+mod chain;
 pub(super) mod copy;
 pub(super) mod manifest;
 pub(super) mod place;
@@ -38,6 +39,7 @@ use attestry_service::legal::erase::KEY_BACKUPS_KEPT_DAYS;
 use attestry_store::{
     ledger::{Head, Ledger as _},
     postgres::Address,
+    replica::state,
     snapshot,
     sqlite::{files::SqliteFiles, ledger::SqliteLedger},
 };
@@ -47,9 +49,10 @@ use serde::Serialize;
 
 use self::{
     catalog::Catalog,
+    chain::{Joining, Pruning},
     manifest::{
-        BACKUPS, FILES, MANIFEST, Manifest, OBJECTS, SCHEMA, SIGNING_KEYS, SMALL_BYTES_MAX,
-        Unverified, in_backup,
+        BACKUPS, ChainStart, FILES, MANIFEST, Manifest, OBJECTS, REPLICA_KEY, SCHEMA, SIGNING_KEYS,
+        SMALL_BYTES_MAX, Unverified, in_backup,
     },
     place::{Checksum, Place, overlap},
     pool::{Part, Pool},
@@ -58,7 +61,7 @@ use super::{
     backends::{Backends, BucketRole},
     make_private, origin,
 };
-use crate::config::Storage;
+use crate::{config::Storage, replica::setting};
 
 /// In the data directory: holds the lock, and the copy of the databases while a backup runs.
 const WORKING: &str = "backup";
@@ -82,6 +85,8 @@ pub struct Written {
     pub expired: Vec<String>,
     /// What `fsck` found wrong with the copy.
     pub damage: Option<String>,
+    /// The replica that continues this backup.
+    pub replica: Option<String>,
     /// What the operator should change, although the backup is complete.
     pub warnings: Vec<String>,
 }
@@ -99,6 +104,7 @@ struct Checked {
     head: Head,
     objects: u64,
     damage: Option<String>,
+    replica: Option<ChainStart>,
     /// The backup's own key-encryption key. It is kept outside the data directory, away from the copied keyring.
     kek: tempfile::TempDir,
 }
@@ -149,10 +155,11 @@ fn require_separate(storage: &Storage, to: &str, keys_to: &str) -> Result<(), Fa
             "--to and --keys-to must be separate places: together they decrypt everything",
         ));
     }
-    let live = [&storage.data, &storage.guard];
+    let replica = setting::recorded(storage)?.map(PathBuf::from);
+    let live = Vec::from_iter([&storage.data, &storage.guard].into_iter().chain(&replica));
     match [to, keys_to].into_iter().find(|it| live.iter().any(|dir| overlap(Path::new(it), dir))) {
         Some(place) => Err(Failure::usage(format!(
-            "{place} overlaps the data directory or the guard; back up to another disk or a bucket"
+            "{place} overlaps the data directory, the guard or the replica; back up to another disk or a bucket"
         ))),
         None => Ok(()),
     }
@@ -179,11 +186,14 @@ async fn write(
     }
     let vault = source.backends.objects(source.storage).map_err(Failure::usage)?;
     let vault = Place::of(vault, "the vault");
+    let pruning = Pruning::begin(source.storage, source.backends, signers).await;
     // Do the slow part first, to narrow the window for a concurrent erasure.
     pool.fill(&vault).await?;
+    let joining = Joining::begin(source.storage).await?;
     let mut pauses = PAUSES_MS.into_iter();
     let checked = loop {
-        let attempt = attempt(source, signers, (&vault, data), &mut pool, copy).await?;
+        let attempt =
+            attempt(source, signers, (&vault, data), &mut pool, copy, joining.as_ref()).await?;
         match (attempt, pauses.next()) {
             (Ok(checked), pause) if checked.damage.is_none() || pause.is_none() => break checked,
             (Err(problem), None) => {
@@ -212,10 +222,24 @@ async fn write(
         size: checked.head.size.0,
         root: Digest(checked.head.root),
         files,
-        keys: write_keys(source.storage, checked.kek.path(), keys, &id).await?,
+        keys: write_keys(source.storage, checked.kek.path(), joining.as_ref(), keys, &id).await?,
+        replica: checked.replica,
     };
     data.write(&in_backup(&id, MANIFEST), manifest.signed(&*signers.service)?).await?;
     let plan = retention::Plan::new(&earlier, (&id, checked.damage.is_none()), now);
+    if let Some(start) = manifest.replica.as_ref().filter(|_| checked.damage.is_none()) {
+        let files = source.storage.databases();
+        state::note_backup(&files, start.chain, now.timestamp()).await.map_err(Failure::service)?;
+    }
+    let prune = async {
+        let Some(pruning) = pruning? else { return Ok(()) };
+        let expired =
+            Vec::from_iter(earlier.backups.iter().filter(|it| plan.is_expired(&it.id, true)));
+        pruning.finish(&pool, data, &expired, manifest.replica.as_ref(), &copy.data).await
+    };
+    let unpruned = prune.await.err().map(|failure: Failure| {
+        format!("the replica could not be checked, and its expired files stay until a later backup: {failure}")
+    });
     let expired = retention::expire((data, keys), pool.spare(), &plan, &copy.data).await;
     let (expired, undeleted) = expired.map_err(|failure| {
         Failure::service(format!(
@@ -238,7 +262,7 @@ place.shares_disk_with(&source.storage.data).then(|| format!("{option} is on the
     let repaired = listed(pool.repaired.iter().copied()).map(|parts| format!("{parts} in --to was damaged, and has been replaced from the vault; check that disk or bucket"));
     let decayed = listed(pool.damaged_in_vault()).map(|parts| format!("{parts} is damaged or missing in the service's vault. The backup has a sound copy under the same name in --to; copy it back"));
     let warnings =
-        [repaired, decayed, plan.warning, shared, undeleted].into_iter().chain(same_disk);
+        [repaired, decayed, plan.warning, shared, undeleted, unpruned].into_iter().chain(same_disk);
     Ok(Written {
         warnings: warnings.flatten().collect(),
         id,
@@ -250,6 +274,7 @@ place.shares_disk_with(&source.storage.data).then(|| format!("{option} is on the
         delete_keys_by: timestamp(now + TimeDelta::days(KEY_BACKUPS_KEPT_DAYS))?,
         expired,
         damage: checked.damage,
+        replica: manifest.replica.map(|it| it.location),
     })
 }
 
@@ -328,6 +353,7 @@ async fn attempt(
     (vault, data): (&Place, &Place),
     pool: &mut Pool<'_>,
     copy: &Storage,
+    joining: Option<&Joining>,
 ) -> Result<Result<Checked, String>, Failure> {
     empty(&copy.data)?;
     // Before the copy, which must then contain this head.
@@ -348,6 +374,7 @@ async fn attempt(
             }
         }
     }
+    let replica = Joining::detach(joining, copy).await?;
     let kek = tempfile::tempdir().map_err(|error| {
 Failure::service(format!("a backup needs a temporary directory for its key; set TMPDIR to one that you can write to: {error}"))
 })?;
@@ -365,7 +392,10 @@ Failure::service(format!("a backup needs a temporary directory for its key; set 
 
     let ledger = SqliteLedger::open(&ledger).await.map_err(Failure::service)?;
     let read = async {
-        snapshot::end_sessions(&ledger).await.map_err(Failure::service)?;
+        // The chain may change sessions. A restore without it ends them.
+        if replica.is_none() {
+            snapshot::end_sessions(&ledger).await.map_err(Failure::service)?;
+        }
         let files = SqliteFiles::new(ledger.writer().clone(), ledger.readers().clone());
         let objects = pool.write_list(&files, &copy.data.join(OBJECTS)).await?;
         let head = ledger.head().await.map_err(Failure::service)?;
@@ -393,7 +423,7 @@ Failure::service(format!("a backup needs a temporary directory for its key; set 
             });
             let damage =
                 found.into_iter().chain(lost).reduce(|one, other| format!("{one}\n{other}"));
-            Ok(Checked { origin, head, objects, damage, kek })
+            Ok(Checked { origin, head, objects, damage, replica, kek })
         }
     })
 }
@@ -420,6 +450,7 @@ async fn require_current(
 async fn write_keys(
     storage: &Storage,
     kek: &Path,
+    joining: Option<&Joining>,
     keys: &Place,
     id: &str,
 ) -> Result<BTreeMap<String, Checksum>, Failure> {
@@ -428,10 +459,15 @@ async fn write_keys(
         let entry = entry.map_err(Failure::service)?;
         files.push((format!("kek/{}", entry.file_name().to_string_lossy()), entry.path()));
     }
-    let mut checksums = BTreeMap::new();
+    let mut secrets =
+        Vec::from_iter(joining.map(|it| (REPLICA_KEY.to_owned(), it.keys.as_bytes().to_vec())));
     for (name, path) in files {
         let bytes = fs::read(&path)
             .map_err(|error| Failure::service(format!("{}: {error}", path.display())))?;
+        secrets.push((name, bytes));
+    }
+    let mut checksums = BTreeMap::new();
+    for (name, bytes) in secrets {
         let checksum = Checksum { size: bytes.len() as u64, sha256: Digest(Hash::of(&bytes)) };
         keys.write_secret(&in_backup(id, &name), bytes).await?;
         checksums.insert(name, checksum);

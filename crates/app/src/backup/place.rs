@@ -68,6 +68,15 @@ impl Place {
         self.bucket.is_some()
     }
 
+    pub const fn bucket(&self) -> Option<&Bucket> {
+        self.bucket.as_ref()
+    }
+
+    /// The directory, unless this is a bucket.
+    pub fn path(&self) -> Option<&Path> {
+        self.directory.as_deref()
+    }
+
     /// Whether this is a directory on the same file system as `path`.
     pub fn shares_disk_with(&self, path: &Path) -> bool {
         #[cfg(unix)]
@@ -103,10 +112,17 @@ impl Place {
         ))
     }
 
-    async fn get(&self, name: &str) -> Result<Option<GetResult>, Failure> {
+    pub async fn get(&self, name: &str) -> Result<Option<GetResult>, Failure> {
         match self.store.get(&Name::from(name)).await {
             Err(object_store::Error::NotFound { .. }) => Ok(None),
             found => found.map(Some).map_err(|error| self.failed(error)),
+        }
+    }
+
+    pub async fn has(&self, name: &str) -> Result<bool, Failure> {
+        match self.store.head(&Name::from(name)).await {
+            Err(object_store::Error::NotFound { .. }) => Ok(false),
+            found => found.map(|_| true).map_err(|error| self.failed(error)),
         }
     }
 
@@ -233,7 +249,7 @@ impl fmt::Display for Place {
 }
 
 /// Whether one location is the other or lies inside it. Symbolic links are followed as far as the paths exist.
-pub(super) fn overlap(one: &Path, other: &Path) -> bool {
+pub(crate) fn overlap(one: &Path, other: &Path) -> bool {
     let resolve = |path: &Path| {
         let path = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
         let resolved = path.ancestors().find_map(|existing| {

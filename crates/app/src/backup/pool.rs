@@ -30,9 +30,13 @@ impl Part {
         Self(object.0, number)
     }
 
-    fn parse(name: &str) -> Option<Self> {
+    pub fn parse(name: &str) -> Option<Self> {
         let (object, number) = name.strip_prefix("objects/")?.split_once('/')?;
         Some(Self(object.parse().ok()?, number.parse().ok()?)).filter(|part| part.name() == name)
+    }
+
+    pub const fn object(self) -> ObjectId {
+        ObjectId(self.0)
     }
 
     pub fn name(self) -> String {
@@ -157,6 +161,14 @@ impl<'a> Pool<'a> {
             self.copied += 1;
         }
         Ok(())
+    }
+
+    pub fn parts(&self) -> impl Iterator<Item = Part> {
+        self.parts.keys().copied()
+    }
+
+    pub fn is_needed(&self, part: Part) -> bool {
+        self.needed.contains(&part)
     }
 
     pub fn is_checked(&self, part: Part) -> bool {

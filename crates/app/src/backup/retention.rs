@@ -64,7 +64,7 @@ impl Plan {
         }
     }
 
-    fn is_expired(&self, id: &str, has_manifest: bool) -> bool {
+    pub fn is_expired(&self, id: &str, has_manifest: bool) -> bool {
         if self.known.contains(id) {
             return self.expired.contains(id);
         }

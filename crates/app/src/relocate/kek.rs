@@ -81,6 +81,7 @@ pub(super) async fn rewrap(
     let open = |kek: &Kek| kek.open().map_err(StartError::from);
     let (old, new) = (open(&Kek::Directory(from.clone()))?, open(to)?);
     let parts = parts(storage, stores, &new).await?;
+    let new = stores.replicated_kek(new);
     // An earlier attempt may have moved the root already, and destroyed some of the old keys.
     if !has_begun || Vault::open(parts.clone()).await.is_err() {
         upgrade(stores, VaultParts { kek: Arc::clone(&old), ..parts.clone() }).await?;
@@ -124,7 +125,7 @@ async fn parts(
     Ok(VaultParts {
         keyring: stores.open_keyring(storage).await?,
         files: stores.files(),
-        kek: Arc::clone(kek),
+        kek: stores.replicated_kek(Arc::clone(kek)),
         objects: Arc::new(InMemory::new()),
         entropy: Arc::new(OsEntropy),
     })

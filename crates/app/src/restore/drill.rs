@@ -1,14 +1,26 @@
 //! Tests a backup: everything that a restore checks, and that every file decrypts. It signs nothing, and writes only a
 //! temporary directory.
 
-use std::cell::RefCell;
+use std::{cell::RefCell, path::Path};
 
-use attestry_client::failure::Failure;
+use attestry_client::failure::{Failure, REFUSED};
 use attestry_proof::payload::fields::Timestamp;
+use attestry_store::replica::differing_tables;
 use serde::Serialize;
 
-use super::source::Backup;
-use crate::{backends::Backends, backup::copy::describe, config::Storage};
+use super::{
+    replay::{Replayed, Until},
+    source::{Backup, root_of},
+};
+use crate::{
+    backends::Backends,
+    backup::{
+        copy::describe,
+        manifest::{BACKUPS, Manifest},
+    },
+    config::Storage,
+    replica::Setting,
+};
 
 /// What a drill found.
 #[derive(Debug, Serialize)]
@@ -20,18 +32,29 @@ pub struct Drilled {
     /// Whether a restore would recover everything.
     pub whole: bool,
     pub damage: Option<String>,
+    /// What the replica adds, if one was named.
+    pub replica: Option<Replayed>,
+    /// Two backups, of which the earlier one and the replica give exactly the later one.
+    pub compared: Option<[String; 2]>,
+    /// Where the backup's replica was, if it was not named.
+    pub untested_replica: Option<String>,
 }
 
-/// Checks the backup at `source`. `instance_credentials` allows this machine's role for its buckets.
-pub async fn drill(source: (&str, &str), instance_credentials: bool) -> Result<Drilled, Failure> {
-    let no_stores =
-        Backends::new(None, None, None, instance_credentials).map_err(Failure::usage)?;
+/// Checks the backup at `source`, and reads the replica if one is named. `instance_credentials` allows this machine's
+/// role for their buckets.
+pub async fn drill(
+    source: (&str, &str),
+    replica: Setting,
+    instance_credentials: bool,
+) -> Result<Drilled, Failure> {
+    let backends = || Backends::new(None, None, None, instance_credentials).map_err(Failure::usage);
+    let (no_stores, with_replica) = (backends()?, backends()?.with_replica(replica));
     let scratch =
         tempfile::Builder::new().prefix("attestry-drill-").tempdir().map_err(|error| {
             Failure::service(format!("a drill needs room for the databases in TMPDIR: {error}"))
         })?;
     let storage = Storage::new(scratch.path().join("data"), None);
-    let backup = Backup::fetch(&storage, &no_stores, source).await?;
+    let backup = Backup::fetch(&storage, &with_replica, source, Until::Head).await?;
     let damaged = RefCell::new((0_u64, None));
     let count = |failure| {
         let (count, first) = &mut *damaged.borrow_mut();
@@ -44,9 +67,27 @@ pub async fn drill(source: (&str, &str), instance_credentials: bool) -> Result<D
     let objects =
         first.map(|first| format!("Damaged or missing objects: {count}. The first: {first}"));
     let findings = describe(&backup.findings(&storage, None, true).await?);
-    let damage = objects.into_iter().chain(findings).reduce(|one, other| format!("{one}\n{other}"));
-    let Backup { id, manifest, .. } = backup;
+    let gap = backup.replayed.as_ref().and_then(|it| it.gap.as_ref());
+    let gap = gap.map(|gap| format!("The replica is incomplete: {gap}."));
+    let (mut compared, mut difference) = (None, None);
+    if backup.followed.is_some()
+        && let Some(neighbor) = backup.neighbor().await?
+    {
+        std::fs::remove_dir_all(&storage.data).map_err(Failure::service)?;
+        let mut pair = [&backup.manifest, &neighbor];
+        pair.sort_by_key(|it| it.replica.as_ref().map(|it| it.sequences));
+        difference = compare(scratch.path(), source, pair, [&with_replica, &no_stores]).await?;
+        compared = difference.is_none().then(|| pair.map(|it| it.id.clone()));
+    }
+    let damage = [objects, findings, gap, difference]
+        .into_iter()
+        .flatten()
+        .reduce(|one, other| format!("{one}\n{other}"));
+    let Backup { id, manifest, replayed, .. } = backup;
     Ok(Drilled {
+        untested_replica: manifest.replica.filter(|_| replayed.is_none()).map(|it| it.location),
+        replica: replayed,
+        compared,
         backup: id,
         created_at: manifest.created_at,
         origin: manifest.origin,
@@ -54,4 +95,39 @@ pub async fn drill(source: (&str, &str), instance_credentials: bool) -> Result<D
         whole: damage.is_none(),
         damage,
     })
+}
+
+/// Replays the replica from the earlier backup to the later one, and says how the result differs from that.
+async fn compare(
+    scratch: &Path,
+    (from, keys_from): (&str, &str),
+    pair: [&Manifest; 2],
+    backends: [&Backends; 2],
+) -> Result<Option<String>, Failure> {
+    let [earlier, later] = pair.map(|it| &it.id);
+    let target = pair[1].replica.as_ref().map(|it| it.sequences).unwrap_or_default();
+    let storages = ["earlier", "later"].map(|name| Storage::new(scratch.join(name), None));
+    for ((manifest, backends), storage) in pair.iter().zip(backends).zip(&storages) {
+        let from = format!("{}/{BACKUPS}/{}", root_of(from), manifest.id);
+        let problem =
+            match Backup::fetch(storage, backends, (&from, keys_from), Until::Reaching(target))
+                .await
+            {
+                Ok(fetched) => fetched.followed.and_then(|it| it.gap),
+                Err(failure) if failure.code() == REFUSED => Some(failure.to_string()),
+                Err(failure) => return Err(failure),
+            };
+        if let Some(problem) = problem {
+            return Ok(Some(format!(
+                "The replica does not lead from the backup {earlier} to {later}: {problem}."
+            )));
+        }
+    }
+    let mut tables = Vec::new();
+    for (one, other) in storages[0].databases().iter().zip(&storages[1].databases()) {
+        tables.extend(differing_tables(one, other).await.map_err(Failure::service)?);
+    }
+    Ok((!tables.is_empty()).then(|| {
+        format!("The backup {earlier} and the replica do not give the backup {later}. These tables differ: {}. Something changed the database outside Attestry, or Attestry has a fault.", tables.join(", "))
+    }))
 }

@@ -3,24 +3,30 @@
 
 use std::{fs, io, path::PathBuf, sync::Arc};
 
-use attestry_client::failure::Failure;
-use attestry_log::guard::DirectoryLock;
+use attestry_client::failure::{Failure, REFUSED};
+use attestry_log::guard::{DirectoryLock, Guard};
 use attestry_platform::keys::LogSigners;
+use attestry_proof::size::LeafIndex;
 use attestry_store::{
     full::FullLedger,
+    ledger::Ledger,
     postgres::{Contents, Database},
+    replica::state,
     sqlite::ledger::SqliteLedger,
 };
 
 use super::{
     OVERRULE, Request,
     assess::plan,
-    find_guard,
+    find_guard, guard_failure,
     progress::{self, Progress},
+    replay::Until,
+    resume,
     source::{BACKUP_KEK, Backup},
     stores::{self, Store},
 };
 use crate::{
+    HARMLESS,
     backends::Backends,
     backup::{
         copy::{describe, rewrap},
@@ -29,15 +35,15 @@ use crate::{
     },
     config::Storage,
     make_private, record,
+    replica::Setting,
 };
-
-/// What a directory may hold and still count as empty.
-const HARMLESS: [&str; 2] = ["lock", "lost+found"];
 
 /// A verified backup, whose databases and keys are in the data directory.
 struct Verified {
     backup: Backup,
     damage: Option<String>,
+    /// Keeps a service out of the replica.
+    _lock: Option<DirectoryLock>,
 }
 
 /// Returns with the data directory locked and complete. `is_repeated` means an interrupted restore wrote there.
@@ -117,19 +123,40 @@ async fn verify(
     is_repeated: bool,
 ) -> Result<Verified, Failure> {
     let storage = request.storage;
-    let backup = Backup::fetch(storage, backends, source).await?;
+    let mut backup = Backup::fetch(storage, backends, source, Until::End).await?;
+    if let (Setting::Omitted, Some(start)) = (&backends.replica, &backup.manifest.replica) {
+        return Err(Failure::usage(format!(
+            "nothing was restored: the changes after the backup {} are in a replica, which was in {}. Name it with \
+             --replica. If it is lost, give --replica none",
+            backup.id, start.location
+        )));
+    }
     let has_vault = stores::require_own_buckets(backends, &backup.signers).await?;
     let guard = find_guard(storage, backends, &backup.first_origin)?;
-    stores::require_idle(storage, backends).await?;
+    let _lock = stores::require_idle(storage, backends, backup.replica.as_ref()).await?;
     let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await.map_err(Failure::refused)?);
     let full = FullLedger::new(ledger.clone());
-    let planned =
-        plan(request, (&full, &backup.first_origin), guard.as_deref(), &backup.signers).await;
+    let planned = async {
+        check_against_guard(&mut backup, &*ledger, guard.as_deref()).await?;
+        if backup.is_complete() && !request.wants_new_keys {
+            return Ok(None);
+        }
+        plan(request, (&full, &backup.first_origin), guard.as_deref(), &backup.signers).await
+    };
+    let planned = planned.await;
     ledger.close().await;
-    let ends_log = planned?.is_some();
+    let gap = backup.replayed.as_ref().and_then(|it| it.gap.as_ref());
+    let ends_log = planned
+        .map_err(|failure| match gap {
+            Some(gap) if failure.code() == REFUSED => Failure::refused(format!(
+                "the replica is incomplete: {gap}. Without the rest, {failure}"
+            )),
+            _ => failure,
+        })?
+        .is_some();
     let has_guard = guard.is_some_and(|guard| matches!(guard.read(), Ok(Some(_))));
     let has_keys = !backends.kek_or_default(storage).is_unused().await.map_err(Failure::service)?;
-    if !is_repeated && !has_guard && (has_vault || has_keys) {
+    if !is_repeated && !has_guard && !backup.is_complete() && (has_vault || has_keys) {
         // Nothing would stop a service that still uses these stores, and each would destroy the other's files and keys.
         return Err(Failure::usage(
             "without the log's guard, restore to an empty --vault and an unused --kek: a service may still be using these",
@@ -147,11 +174,33 @@ async fn verify(
     let found = backup.findings(storage, vault.as_ref(), false).await?;
     match describe(&found) {
         Some(damage) if !request.accepts_damage => Err(Failure::refused(format!(
-            "the backup {} is damaged. {damage}\n{OVERRULE}",
-            backup.id
+            "the backup {} {}is damaged. {damage}\n{OVERRULE}",
+            backup.id,
+            if backup.followed.is_some() { "or the replica " } else { "" }
         ))),
-        damage => Ok(Verified { backup, damage }),
+        damage => Ok(Verified { backup, damage, _lock }),
     }
+}
+
+/// A replica that was put back from an older copy looks complete, but the guard may know better.
+async fn check_against_guard(
+    backup: &mut Backup,
+    ledger: &dyn Ledger,
+    guard: Option<&dyn Guard>,
+) -> Result<(), Failure> {
+    let Some((replayed, guard)) = backup.replayed.as_mut().filter(|it| it.gap.is_none()).zip(guard)
+    else {
+        return Ok(());
+    };
+    let Some(last) = guard.read().map_err(guard_failure)? else { return Ok(()) };
+    let batch = ledger.batch_of(LeafIndex(last.size.0.saturating_sub(1))).await;
+    if batch
+        .map_err(Failure::service)?
+        .is_none_or(|it| (it.size, it.root) != (last.size, last.root))
+    {
+        replayed.gap = Some("the guard has recorded entries that it lacks".to_owned());
+    }
+    Ok(())
 }
 
 /// Verifies every listed object, and copies it if there is a target.
@@ -178,6 +227,13 @@ async fn install(
     verified: Verified,
 ) -> Result<Progress, Failure> {
     let storage = request.storage;
+    let backup = &verified.backup;
+    let chain =
+        backup.replica.as_ref().zip(backup.followed.as_ref()).filter(|_| backup.is_complete());
+    let mut resumed = None;
+    if let Some((archive, followed)) = chain {
+        resumed = Some((archive, resume::take_over(archive, followed).await?));
+    }
     backends.adopt(storage).await.map_err(Failure::service)?;
     if backends.has_remote_vault() {
         let vault = Place::of(backends.objects(storage).map_err(Failure::service)?, "the vault");
@@ -189,6 +245,13 @@ async fn install(
     let kek = backends.kek(storage).map_err(Failure::service)?;
     rewrap(storage, &*verified.backup.kek, &*kek).await?;
     LogSigners::mark_in_use(&storage.log_keys()).map_err(Failure::service)?;
+    if resumed.is_some() {
+        resume::rebuild_guard(storage, backends, backup).await?;
+    }
+    match resumed.filter(|_| backends.database().is_none()) {
+        Some((archive, position)) => resume::rejoin(storage, archive, backup, position).await?,
+        None => state::leave(&storage.databases()).await.map_err(Failure::service)?,
+    }
     let mut spent = vec![OBJECTS.to_owned()];
     if let Some(database) = backends.database() {
         let (ledger, keyring) = (storage.ledger(), storage.keyring());
@@ -207,6 +270,7 @@ async fn install(
         backup: Some(verified.backup.id),
         damage: verified.damage,
         successor: None,
+        replica: verified.backup.replayed,
     };
     // Before the database counts as a log, which a repeated restore would refuse to overwrite.
     progress.write(storage)?;

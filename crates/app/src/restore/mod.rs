@@ -8,6 +8,8 @@ mod drill;
 mod fetch;
 mod new_keys;
 mod progress;
+mod replay;
+mod resume;
 mod source;
 mod stores;
 mod succeed;
@@ -24,7 +26,7 @@ use serde::Serialize;
 
 use self::progress::Progress;
 pub(super) use self::progress::refuse_unfinished;
-pub use self::{drill::drill, stores::Store};
+pub use self::{drill::drill, replay::Replayed, stores::Store};
 use super::{
     backends::Backends,
     backup::copy::{describe, lacks_root_key},
@@ -62,6 +64,8 @@ pub struct Restored {
     pub succession: Option<Succession>,
     pub applied: Option<Recovered>,
     pub damage: Option<String>,
+    /// What the replica added, if one was named.
+    pub replica: Option<Replayed>,
 }
 
 /// Restores, or finishes a restore that was interrupted.
@@ -78,11 +82,18 @@ pub async fn restore(request: &Request<'_>, backends: Backends) -> Result<Restor
         }
         (_, found) => in_place(request, backends, found).await?,
     };
+    let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::usage)?;
+    let is_sqlite = backends.database().is_none();
     let stores = Stores::open(storage, backends.take_database()).await;
     let mut stores = stores.map_err(Failure::service)?;
     let restored = succeed::run(request, &backends, &mut stores, &mut progress).await;
     stores.close().await;
     let restored = restored?;
+    let is_whole =
+        restored.replica.as_ref().map_or(restored.backup.is_none(), Replayed::is_complete);
+    if !is_whole || !is_sqlite || restored.succession.is_some() {
+        resume::end_chain(storage, &backends, &signers, is_sqlite).await?;
+    }
     Progress::finish(storage)?;
     Ok(restored)
 }
@@ -124,7 +135,7 @@ async fn in_place(
     if found.as_ref().is_none_or(|it| it.successor.is_none()) {
         stores::require_own_buckets(&backends, &signers).await?;
     }
-    stores::require_idle(storage, &backends).await?;
+    stores::require_idle(storage, &backends, None).await?;
     if let Some(progress) = found {
         return Ok((lock, backends, progress));
     }

@@ -21,6 +21,7 @@ pub(super) struct Progress {
     pub damage: Option<String>,
     /// The origin whose succession is being logged.
     pub successor: Option<String>,
+    pub replica: Option<super::Replayed>,
 }
 
 fn failed(storage: &Storage, error: &io::Error) -> Failure {

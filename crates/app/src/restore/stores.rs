@@ -2,12 +2,13 @@
 //! operator did not name.
 
 use attestry_client::failure::Failure;
+use attestry_log::guard::DirectoryLock;
 use attestry_platform::keys::LogSigners;
 use attestry_remote::{Bucket, Ownership, RemoteError};
 use futures_util::future::try_join_all;
 
 use super::Request;
-use crate::{backends::Backends, config::Storage, pairing, presence};
+use crate::{backends::Backends, config::Storage, pairing, presence, replica::archive::Archive};
 
 const USE_A_DRILL: &str = "To test a backup, run: attestry restore --drill";
 
@@ -73,8 +74,13 @@ pub(super) async fn require_own_buckets(
     Ok(has_vault)
 }
 
-/// Refuses stores that a running service uses. Guard directories and databases rely on locks instead.
-pub(super) async fn require_idle(storage: &Storage, backends: &Backends) -> Result<(), Failure> {
+/// Refuses stores that a running service uses. Guard directories and databases rely on locks instead. Returns the lock
+/// of a replica's directory.
+pub(super) async fn require_idle(
+    storage: &Storage,
+    backends: &Backends,
+    replica: Option<&Archive>,
+) -> Result<Option<DirectoryLock>, Failure> {
     let in_use = |store: String| {
         Failure::usage(format!(
             "{store} is in use by a running service, and nothing was restored. Stop every node first. {USE_A_DRILL}"
@@ -90,14 +96,22 @@ pub(super) async fn require_idle(storage: &Storage, backends: &Backends) -> Resu
             original.display()
         )));
     }
-    let asked = backends.guard.iter().chain(&backends.vault).map(|bucket| async move {
+    let lock = replica
+        .map(|it| it.lock().map_err(|failure| Failure::usage(format!("{failure}. {USE_A_DRILL}"))));
+    let lock = lock.transpose()?.flatten();
+    let buckets = backends
+        .guard
+        .iter()
+        .chain(&backends.vault)
+        .chain(replica.and_then(|it| it.place.bucket()));
+    let asked = buckets.map(|bucket| async move {
         let is_live =
             bucket.ownership().await? != Ownership::Vacant && bucket.has_live_service().await?;
         Ok::<_, RemoteError>(is_live.then_some(bucket))
     });
     match try_join_all(asked).await.map_err(Failure::service)?.into_iter().flatten().next() {
         Some(bucket) => Err(in_use(bucket.to_string())),
-        None => Ok(()),
+        None => Ok(lock),
     }
 }
 

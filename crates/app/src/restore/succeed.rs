@@ -24,7 +24,7 @@ use attestry_store::{
 };
 
 use super::{
-    Request, Restored,
+    Replayed, Request, Restored,
     assess::{plan, read_safeguards},
     find_guard, guard_failure, new_keys,
     progress::Progress,
@@ -82,6 +82,7 @@ pub(super) async fn run(
     let before = lineage::read(&*ledger).await.map_err(Failure::refused)?;
     let (current, backup) = (before.current(&first), progress.backup.clone());
     let damage = progress.damage.clone();
+    let replica = progress.replica.clone();
     let guard = find_guard(storage, backends, &first)?;
     let replaced = guard.as_ref().map(|guard| guard.read()).transpose();
     let replaced = replaced.map_err(guard_failure)?.flatten();
@@ -96,7 +97,7 @@ pub(super) async fn run(
     } else {
         let Some(succession) = plan(request, (&ledger, &first), guard.as_deref(), &signers).await?
         else {
-            if backup.is_some() {
+            if backup.is_some() && !replica.as_ref().is_some_and(Replayed::is_complete) {
                 let now = SystemClock.now().timestamp();
                 end_unlogged_access(&ledger, now).await.map_err(unfinished)?;
             }
@@ -108,6 +109,7 @@ pub(super) async fn run(
                 succession: None,
                 applied: None,
                 damage,
+                replica,
             });
         };
         // A backup went into new stores, or into stores that were named before it was copied.
@@ -169,6 +171,7 @@ pub(super) async fn run(
         entries: head.size.0,
         succession: lineage.successions().last().cloned(),
         applied: Some(applied),
+        replica,
         damage,
     })
 }

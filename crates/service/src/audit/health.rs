@@ -1,9 +1,11 @@
 //! What an operator watches: dependencies, backups and pending erasures.
 
+use std::time::Duration;
+
 use futures_util::future::join_all;
 
 use super::AuditService;
-use crate::{ServiceError, boxed, kernel::health::Dependency};
+use crate::{ServiceError, boxed, installation::Replication, kernel::health::Dependency};
 
 /// What a probe writes: more than fits into the free space of a database page.
 const FILLER_BYTES: usize = 64 << 10;
@@ -50,8 +52,27 @@ impl AuditService {
             Dependency::KeyService => {
                 kernel.vault.probe_key_service(with_write).await.map_err(reason)
             }
+            Dependency::Replica => {
+                kernel.ledger.replica().map_or(Ok(()), |it| it.require_available().map_err(reason))
+            }
             _ => Err("it has no health check".to_owned()),
         }
+    }
+
+    /// How the replica protects the data, and for how long it has been behind. It is `None` on a database server.
+    #[boxed]
+    pub async fn replication(&self) -> Result<Option<(Replication, Duration)>, ServiceError> {
+        let ledger = &self.kernel.ledger;
+        let Some(replica) = ledger.replica() else {
+            let is_on_server = ledger.fence().is_some_and(|it| it.can_lose_claim());
+            return Ok((!is_on_server).then_some((Replication::Missing, Duration::ZERO)));
+        };
+        let protection = replica.protection().await?;
+        let state = match replica.require_available() {
+            Ok(()) => Replication::since(protection.backed_up_at, self.kernel.now()),
+            Err(_) => Replication::Failing,
+        };
+        Ok(Some((state, protection.lag)))
     }
 
     /// When the last undamaged backup was taken, Unix seconds.

@@ -72,8 +72,8 @@ impl Health {
         let (check, asked_at) = (&self.0[dependency as usize], Instant::now());
         let mut last = check.last.lock().await;
         let must_write = check.must_write.load(Ordering::SeqCst);
-        let is_reusable =
-            !must_write && !matches!(dependency, Dependency::Disk | Dependency::Database);
+        let is_reusable = !must_write
+            && !matches!(dependency, Dependency::Disk | Dependency::Database | Dependency::Replica);
         if let Some((at, is_up)) = *last
             && (at > asked_at && !(is_up && must_write) || is_reusable && at.elapsed() < REUSED_FOR)
         {
@@ -89,5 +89,15 @@ impl Health {
         }
         *last = Some((Instant::now(), outcome.is_ok()));
         outcome.is_ok()
+    }
+}
+
+impl super::Kernel {
+    /// Returns once the replica, if there is one, has every commit so far. Call it before sending a message: the message
+    /// may report those commits, and could not be marked as sent during an outage.
+    pub(crate) async fn replicated(&self) -> Result<(), StoreError> {
+        let Some(replica) = self.ledger.replica() else { return Ok(()) };
+        replica.require_available()?;
+        Ok(replica.flush().await?)
     }
 }

@@ -191,6 +191,7 @@ impl NotificationsService {
                             continue;
                         };
                         outgoing.body = outdated.remove_from_mail(&outgoing.body);
+                        self.kernel.replicated().await?;
                         courier.deliver(&outgoing).await
                     }
                     Err(error) if error.is_transient() => return Err(error),

@@ -213,6 +213,9 @@ impl NotificationsService {
         register_counters(Channel::Webhook);
         let due =
             self.kernel.ledger.outbox().due(Channel::Webhook, self.kernel.now(), PAGE).await?;
+        if !due.is_empty() {
+            self.kernel.replicated().await?;
+        }
         let calls = due.iter().map(|(record, sealed)| self.call(caller, record, sealed));
         for (attempt, (record, _)) in join_all(calls).await.iter().zip(&due) {
             noted(record, attempt);

@@ -9,11 +9,17 @@ mod row;
 pub mod sets;
 mod value;
 
-use std::ops::{Deref, DerefMut};
+use std::{
+    ops::{Deref, DerefMut},
+    sync::Arc,
+};
 
 use sqlx::{Sqlite, SqlitePool, pool::PoolConnection};
 
-use crate::postgres::session;
+use crate::{
+    postgres::session,
+    replica::capture::{Capture, Recording},
+};
 
 pub(crate) use self::{
     query::{Query, query, query_as, query_scalar},
@@ -24,7 +30,8 @@ pub(crate) use self::{
 /// Connections to one database.
 #[derive(Clone, Debug)]
 pub(crate) enum Pool {
-    Sqlite(SqlitePool),
+    /// The writers of the ledger and the keyring have a capture, for the replica.
+    Sqlite(SqlitePool, Option<Arc<Capture>>),
     Postgres {
         pool: session::Connections,
         /// For a pool that writes: the statement that takes its lock. Writes are serial, as they are on SQLite,
@@ -36,28 +43,50 @@ pub(crate) enum Pool {
 /// One connection, perhaps in a transaction.
 pub(crate) enum Connection {
     Sqlite(PoolConnection<Sqlite>),
-    SqliteTransaction(sqlx::Transaction<'static, Sqlite>),
+    SqliteTransaction(sqlx::Transaction<'static, Sqlite>, Option<Recording>),
     Postgres(session::Session),
-    /// For a member of a [set](sets), which holds no connection between its reads.
+    /// Holds no connection between statements. A member of a [set](sets) needs that, and so does a replicated write.
     Any(Pool),
 }
 
 /// A connection taken from a pool. If it is in a transaction, dropping it rolls back.
 pub(crate) struct Session(Connection);
 
+impl From<SqlitePool> for Pool {
+    fn from(pool: SqlitePool) -> Self {
+        Self::Sqlite(pool, None)
+    }
+}
+
 impl Pool {
     /// A connection for reading.
     pub(crate) async fn acquire(&self) -> Result<Session, sqlx::Error> {
-        match sets::Member::current() {
-            Some(_) => Ok(Session(Connection::Any(self.clone()))),
-            None => self.connection().await,
+        if sets::Member::current().is_some() || self.is_replicated() {
+            return Ok(Session(Connection::Any(self.clone())));
         }
+        self.connection().await
+    }
+
+    pub(crate) const fn capture(&self) -> Option<&Arc<Capture>> {
+        match self {
+            Self::Sqlite(_, capture) => capture.as_ref(),
+            Self::Postgres { .. } => None,
+        }
+    }
+
+    fn is_replicated(&self) -> bool {
+        self.capture().is_some_and(|it| it.is_active())
+    }
+
+    /// The same connections, for a transaction that leaves every table as it was.
+    pub(crate) fn unreplicated(&self) -> Self {
+        self.sqlite().map_or_else(|| self.clone(), |pool| pool.clone().into())
     }
 
     /// Whether both are handles of one pool.
     fn is(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Sqlite(one), Self::Sqlite(other)) => {
+            (Self::Sqlite(one, _), Self::Sqlite(other, _)) => {
                 std::ptr::eq(one.options(), other.options())
             }
             (Self::Postgres { pool: one, .. }, Self::Postgres { pool: other, .. }) => one.is(other),
@@ -67,7 +96,7 @@ impl Pool {
 
     async fn connection(&self) -> Result<Session, sqlx::Error> {
         Ok(Session(match self {
-            Self::Sqlite(pool) => Connection::Sqlite(pool.acquire().await?),
+            Self::Sqlite(pool, _) => Connection::Sqlite(pool.acquire().await?),
             Self::Postgres { pool, .. } => Connection::Postgres(pool.acquire().await?),
         }))
     }
@@ -75,8 +104,9 @@ impl Pool {
     /// Begins a transaction that no other writer overlaps.
     pub(crate) async fn begin(&self) -> Result<Session, sqlx::Error> {
         match self {
-            Self::Sqlite(pool) => Ok(Session(Connection::SqliteTransaction(
+            Self::Sqlite(pool, capture) => Ok(Session(Connection::SqliteTransaction(
                 pool.begin_with("BEGIN IMMEDIATE").await?,
+                capture.as_ref().filter(|it| it.is_active()).cloned().map(Recording::new),
             ))),
             Self::Postgres { pool, write_lock } => {
                 let mut session = pool.acquire().await?;
@@ -89,7 +119,7 @@ impl Pool {
     /// The driver's pool, if the engine is SQLite.
     pub(crate) const fn sqlite(&self) -> Option<&SqlitePool> {
         match self {
-            Self::Sqlite(pool) => Some(pool),
+            Self::Sqlite(pool, _) => Some(pool),
             Self::Postgres { .. } => None,
         }
     }
@@ -97,7 +127,7 @@ impl Pool {
     /// Waits for every connection to close.
     pub(crate) async fn close(&self) {
         match self {
-            Self::Sqlite(pool) => {
+            Self::Sqlite(pool, _) => {
                 pool.close().await;
                 crate::sqlite::checkpoint::finished().await;
             }
@@ -107,11 +137,22 @@ impl Pool {
 }
 
 impl Session {
+    /// What the replica will get of this transaction.
+    pub(crate) const fn recording(&mut self) -> Option<&mut Recording> {
+        match &mut self.0 {
+            Connection::SqliteTransaction(_, recording) => recording.as_mut(),
+            _ => None,
+        }
+    }
+
     /// Commits the transaction, if there is one.
     pub(crate) async fn commit(self) -> Result<(), sqlx::Error> {
         let has_committed = match self.0 {
             Connection::Sqlite(_) | Connection::Any(_) => false,
-            Connection::SqliteTransaction(transaction) => {
+            Connection::SqliteTransaction(transaction, Some(recording)) => {
+                Box::pin(recording.commit(transaction)).await.map(|()| true)?
+            }
+            Connection::SqliteTransaction(transaction, None) => {
                 transaction.commit().await.map(|()| true)?
             }
             Connection::Postgres(session) => session.commit().await?,

@@ -9,6 +9,7 @@ use super::{
     Connection, FromRow, Pool, Row, Value, dialect, merge, row::Column, sets::Member,
     value::Parameter,
 };
+use crate::replica::capture::{Recording, is_write};
 
 /// A statement whose rows are read as `T`.
 #[must_use]
@@ -106,6 +107,11 @@ impl<T: Send + 'static> Query<T> {
         self.statement.run(on.into(), Wanted::Count)
     }
 
+    /// Runs it on a driver's connection, and returns the number of changed rows.
+    pub(crate) async fn execute_on_sqlite(self, on: &mut SqliteConnection) -> Result<u64, Error> {
+        Ok(self.statement.on_sqlite(on, Wanted::Count).await?.affected)
+    }
+
     pub(crate) fn fetch_all<'c>(self, on: impl Into<Executor<'c>>) -> Answer<'c, Vec<T>> {
         let (running, read) = (self.statement.run(on.into(), Wanted::AllRows), self.read);
         running.map(move |outcome| outcome?.rows.into_iter().map(read).collect()).boxed()
@@ -163,6 +169,7 @@ impl Statement {
     pub(super) async fn alone(self, pool: &Pool, wanted: Wanted) -> Result<Outcome, Error> {
         let mut session = match pool {
             Pool::Postgres { write_lock: Some(_), .. } => pool.begin().await?,
+            _ if pool.is_replicated() && is_write(self.sql.as_str()) => pool.begin().await?,
             _ => pool.connection().await?,
         };
         let outcome = self.on(&mut session, wanted).await?;
@@ -174,7 +181,10 @@ impl Statement {
         match connection {
             Connection::Any(pool) => self.run(Executor::Pool(pool), wanted),
             Connection::Sqlite(it) => self.on_sqlite(it, wanted).boxed(),
-            Connection::SqliteTransaction(it) => self.on_sqlite(it, wanted).boxed(),
+            Connection::SqliteTransaction(it, Some(recording)) if is_write(self.sql.as_str()) => {
+                self.recorded(it, recording, wanted).boxed()
+            }
+            Connection::SqliteTransaction(it, _) => self.on_sqlite(it, wanted).boxed(),
             Connection::Postgres(session) => async move {
                 let sql = AssertSqlSafe(dialect::for_postgres(self.sql.as_str())).into_sql_str();
                 let text = sql.clone();
@@ -182,6 +192,29 @@ impl Statement {
             }
             .boxed(),
         }
+    }
+
+    async fn recorded(
+        self,
+        connection: &mut SqliteConnection,
+        recording: &mut Recording,
+        wanted: Wanted,
+    ) -> Result<Outcome, Error> {
+        let sql = self.sql.as_str();
+        let (is_pragma, is_returning) = (sql.starts_with("PRAGMA"), sql.contains("RETURNING"));
+        recording.begin_statement(sql, &self.values);
+        // All rows are read, so that they can be counted.
+        let all = if wanted == Wanted::Count { wanted } else { Wanted::AllRows };
+        let outcome = self.on_sqlite(connection, all).await;
+        let mut outcome = outcome.inspect_err(|_| recording.discard_statement())?;
+        recording.end_statement(match all {
+            Wanted::Count => (!is_pragma).then_some(outcome.affected),
+            _ => is_returning.then_some(outcome.rows.len() as u64),
+        });
+        if wanted == Wanted::FirstRow {
+            outcome.rows.truncate(1);
+        }
+        Ok(outcome)
     }
 
     async fn on_sqlite(

@@ -232,7 +232,7 @@ mod tests {
         let rows = "CREATE TABLE t (k INTEGER, n INTEGER, s TEXT, b BLOB);
             INSERT INTO t VALUES (1, -5, 'a' || char(0) || 'é:', x'00ff3a'), (1, 7, '', x''), (1, 2, NULL, NULL), (2, 9, 'i1:', x'80')";
         sqlx::raw_sql(rows).execute(&pool).await.unwrap();
-        Pool::Sqlite(pool)
+        Pool::from(pool)
     }
 
     #[tokio::test]

@@ -141,7 +141,7 @@ impl Table {
     async fn all_in(source: &Pool) -> Result<Vec<Self>, StoreError> {
         // Triggers write to the named tables while others are copied, so those come last.
         const TABLES: &str = "SELECT name FROM sqlite_schema WHERE type = 'table'
-            AND name NOT LIKE 'sqlite%' AND name NOT IN ('_sqlx_migrations', 'pending_steps')
+            AND name NOT LIKE 'sqlite%' AND name NOT LIKE 'replica%' AND name NOT IN ('_sqlx_migrations', 'pending_steps')
             ORDER BY name IN ('file_notes', 'flagged_files', 'identities', 'provider_sign_ins', 'status_checks'), name";
         const COLUMNS: &str =
             "SELECT name, type, pk FROM pragma_table_info(?) ORDER BY pk = 0, pk, cid";

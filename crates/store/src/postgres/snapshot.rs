@@ -79,7 +79,7 @@ async fn copy(
 async fn copy_tables(source: &mut PgConnection, target: &Pool) -> Result<(), sqlx::Error> {
     const TRIGGERS: &str = "SELECT name, sql FROM sqlite_schema WHERE type = 'trigger'";
     const TABLES: &str = "SELECT name FROM sqlite_schema WHERE type = 'table'
-        AND name NOT LIKE 'sqlite%' AND name NOT IN ('_sqlx_migrations', 'pending_steps')";
+        AND name NOT LIKE 'sqlite%' AND name NOT LIKE 'replica%' AND name NOT IN ('_sqlx_migrations', 'pending_steps')";
     const COLUMNS: &str = "SELECT name, type FROM pragma_table_info(?) ORDER BY cid";
     let mut target = target.begin().await?;
     // What they wrote is among the copied rows.

@@ -260,7 +260,7 @@ pub(super) async fn unrecorded(
 ) -> Result<Vec<ObjectId>, FilesError> {
     // One parameter, however many there are: each question walks the whole table once.
     let listed = match pool {
-        Pool::Sqlite(_) => "SELECT unhex(value) FROM json_each(?)",
+        Pool::Sqlite(..) => "SELECT unhex(value) FROM json_each(?)",
         Pool::Postgres { .. } => {
             "SELECT decode(value, 'hex') FROM json_array_elements_text(CAST(? AS JSON))"
         }

@@ -38,7 +38,7 @@ const FILES_KEYS: &str = "files_keys";
 /// Wrapped keys in a SQL database.
 #[derive(Clone, Debug)]
 pub struct SqlKeyring {
-    writer: Pool,
+    pub(crate) writer: Pool,
     pub(crate) readers: Pool,
     /// Which kind of key this handle is for.
     table: &'static str,
@@ -128,7 +128,7 @@ impl SqlKeyring {
     async fn write_carried_out(&self, orders: u64) -> Result<(), KeyringError> {
         let orders = i32::try_from(orders).unwrap_or(i32::MAX);
         let query = match self.writer {
-            Pool::Sqlite(_) => {
+            Pool::Sqlite(..) => {
                 db::query(sqlx::AssertSqlSafe(format!("PRAGMA user_version = {orders}")))
             }
             Pool::Postgres { .. } => {
@@ -372,7 +372,7 @@ impl Keyring for SqlKeyring {
     fn orders_carried_out(&self) -> BoxFuture<'_, Result<u64, KeyringError>> {
         Box::pin(async move {
             let sql = match self.readers {
-                Pool::Sqlite(_) => "PRAGMA user_version",
+                Pool::Sqlite(..) => "PRAGMA user_version",
                 Pool::Postgres { .. } => "SELECT orders_carried_out FROM keyring_state",
             };
             let row = db::query(sql).fetch_one(&self.readers).await?;

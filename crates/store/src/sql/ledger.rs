@@ -537,6 +537,10 @@ impl Ledger for SqlLedger {
         Some(&self.fence)
     }
 
+    fn replica(&self) -> Option<Arc<crate::replica::Link>> {
+        self.writer.capture().filter(|it| it.is_active())?.link()
+    }
+
     fn probe_write<'a>(&'a self, filler: &'a [u8]) -> BoxFuture<'a, Result<(), StoreError>> {
         const INSERT: &str =
             "INSERT INTO staged_payloads (subject, digest, body, staged_at) VALUES (?, ?, ?, 0)";
@@ -544,7 +548,7 @@ impl Ledger for SqlLedger {
         async move {
             let (subject, digest) = (Uuid::nil(), Hash::of(filler));
             let (subject, digest) = (subject.as_bytes().as_slice(), digest.as_bytes().as_slice());
-            let mut transaction = self.writer.begin().await?;
+            let mut transaction = self.writer.unreplicated().begin().await?;
             db::query(INSERT)
                 .bind(subject)
                 .bind(digest)

@@ -41,7 +41,7 @@ impl SqliteLedgerAudit {
     /// See [`AuditError`].
     pub async fn open(path: &Path) -> Result<Self, AuditError> {
         let (pool, copy) = open(path, &migrations::ledger()).await?;
-        Ok(Self { pool: Pool::Sqlite(pool), _copy: copy })
+        Ok(Self { pool: Pool::from(pool), _copy: copy })
     }
 
     /// The connections, for the other stores kept in the same file.
@@ -58,7 +58,7 @@ impl SqliteKeyringAudit {
     /// See [`AuditError`].
     pub async fn open(path: &Path) -> Result<Self, AuditError> {
         let (pool, copy) = open(path, &migrations::keyring()).await?;
-        Ok(Self { pool: Pool::Sqlite(pool), copy })
+        Ok(Self { pool: Pool::from(pool), copy })
     }
 
     /// The temporary copy that is checked in place of a file with an earlier schema.

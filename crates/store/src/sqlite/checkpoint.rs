@@ -135,7 +135,7 @@ mod tests {
                 assert!(written < 3_000, "{left} pages are left");
                 tokio::time::sleep(LOOK_EVERY).await;
             }
-            Pool::Sqlite(writer).close().await;
+            Pool::from(writer).close().await;
             assert!(!directory.path().join("any.db-wal").exists());
         }
     }

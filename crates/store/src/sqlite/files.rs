@@ -9,6 +9,6 @@ impl SqliteFiles {
     /// Uses the pools of a database whose schema is up to date.
     #[must_use]
     pub fn new(writer: SqlitePool, readers: SqlitePool) -> Self {
-        Self { writer: Pool::Sqlite(writer), readers: Pool::Sqlite(readers) }
+        Self { writer: Pool::from(writer), readers: Pool::from(readers) }
     }
 }

@@ -9,9 +9,26 @@ use super::{
     pool::{self, PoolRole},
 };
 pub use crate::sql::keyring::SqlKeyring as SqliteKeyring;
-use crate::{db::Pool, keyring::KeyringError};
+use crate::{
+    db::Pool,
+    keyring::KeyringError,
+    replica::{Database, capture::Capture},
+};
 
 impl SqliteKeyring {
+    /// Replicates a key together with its wrapped form, if there is a replica. Call it before the wrapped form is stored.
+    ///
+    /// # Errors
+    /// The database or the replica fails.
+    #[doc(hidden)]
+    pub async fn escrow(&self, wrapped: &[u8], key: &[u8]) -> Result<(), KeyringError> {
+        let mut session = self.writer.begin().await?;
+        if let Some(recording) = session.recording() {
+            recording.add_key(wrapped, key);
+        }
+        Ok(session.commit().await?)
+    }
+
     /// Opens or creates the file and brings its schema up to date.
     ///
     /// # Errors
@@ -20,6 +37,8 @@ impl SqliteKeyring {
         let pool = pool::open(path, PoolRole::Keyring).await?;
         migrations::keyring().run(&pool).await?;
         upgrade::move_files_keys(&pool).await?;
-        Ok(Self::new(Pool::Sqlite(pool.clone()), Pool::Sqlite(pool)))
+        let capture = Capture::of(Database::Keyring, &pool).await?;
+        let pool = Pool::Sqlite(pool, Some(capture));
+        Ok(Self::new(pool.clone(), pool))
     }
 }

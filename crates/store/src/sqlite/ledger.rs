@@ -12,7 +12,12 @@ use super::{
     search::SearchTerms,
 };
 pub use crate::sql::ledger::SqlLedger as SqliteLedger;
-use crate::{db::Pool, ledger::StoreError, sql::identity::tokens::SpentTokens};
+use crate::{
+    db::Pool,
+    ledger::StoreError,
+    replica::{Database, capture::Capture},
+    sql::{files::SqlFiles, identity::tokens::SpentTokens},
+};
 
 /// Connections that read while the writer writes.
 const READERS: u32 = 4;
@@ -77,15 +82,34 @@ impl SqliteLedger {
         let file = path.with_file_name(TOKENS_FILE);
         let tokens = pool::rebuildable(&file, pool::open(&file, PoolRole::Tokens)).await?;
         migrations::tokens().run(&tokens).await?;
-        let tokens = SpentTokens::new(Pool::Sqlite(tokens));
+        let tokens = SpentTokens::new(Pool::from(tokens));
         let search = SearchTerms::beside(path).await?;
+        let capture = Capture::of(Database::Ledger, &writer).await?;
         Ok(Self::new(
-            Pool::Sqlite(writer),
-            Pool::Sqlite(readers),
+            Pool::Sqlite(writer, Some(capture)),
+            Pool::from(readers),
             tokens,
             search,
             Default::default(),
         ))
+    }
+
+    /// The copy of the guard's journals, which a ledger with a replica keeps.
+    ///
+    /// # Errors
+    /// The database fails.
+    #[doc(hidden)]
+    pub async fn copied_journal(&self) -> Result<Vec<Vec<u8>>, StoreError> {
+        let query =
+            crate::db::query_scalar("SELECT record FROM replica_journals ORDER BY position");
+        Ok(query.fetch_all(&self.readers).await?)
+    }
+
+    /// The records of files in the same database. Unlike writes to [`Self::writer`], theirs reach the replica.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn files(&self) -> SqlFiles {
+        SqlFiles { writer: self.writer.clone(), readers: self.readers.clone() }
     }
 
     /// The connection pool that writes, for the other stores kept in the same file.

@@ -68,12 +68,13 @@ pub(crate) fn ledger() -> Migrator {
         "0048_submission_order",
         "0049_submissions_ordered",
         "0050_provider_sign_ins",
+        "0051_replica",
     )
 }
 
 /// Steps of `keyring.db`.
 pub(crate) fn keyring() -> Migrator {
-    steps!("keyring": "0001_keyring", "0002_files_keys", "0003_key_tree")
+    steps!("keyring": "0001_keyring", "0002_files_keys", "0003_key_tree", "0004_replica")
 }
 
 /// Steps of `tokens.db`.

@@ -12,7 +12,7 @@ use super::checkpoint::{self, Checkpointer};
 use crate::{db::Pool, ledger::StoreError};
 
 /// How long a writer waits for another process before it gives up.
-const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Prepared statements kept by a connection: an append has five, one for each number of rows from 1
 /// to 64.

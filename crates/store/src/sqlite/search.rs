@@ -76,10 +76,10 @@ impl SearchTerms {
         let path = ledger.with_file_name(FILE_NAME);
         let writer = pool::rebuildable(&path, pool::open_derived(&path)).await?;
         migrations::search().run(&writer).await?;
-        let writer = Pool::Sqlite(writer);
+        let writer = Pool::from(writer);
         let free_space = FreeSpace::open(&path, &writer).await?;
         let readers = pool::open(&path, PoolRole::Readers { connections: 2 }).await?;
-        Ok(Self { writer, readers: Pool::Sqlite(readers), free_space })
+        Ok(Self { writer, readers: Pool::from(readers), free_space })
     }
 
     pub(crate) async fn close(&self) {

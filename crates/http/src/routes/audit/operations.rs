@@ -57,9 +57,13 @@ struct Health {
     /// Parts that are missing or do not work: `browser-module`, `name-model`, `tesseract` or `mail`. They do not affect the
     /// status. `attestry doctor` gives the next step for each.
     gaps: Vec<&'static str>,
+    /// On SQLite: `none`, `unprotected` until the replica's first backup, `stale` if its last backup is a week old, `failing`
+    /// or `ok`. Only `failing` affects the status.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    replica: Option<&'static str>,
 }
 
-/// Check the log, the disk, the database, the guard, the vault and the key service.
+/// Check the log, the disk, the database, the guard, the vault, the key service and the replica.
 #[utoipa::path(
     get, path = "/health", tag = "Operations",
     responses(
@@ -76,7 +80,10 @@ async fn health(State(app): App, _: Probes) -> Response {
     let answers =
         !faults.contains(&Dependency::Database.failure()) && !app.service.log().is_history_lost();
     let warning = (answers && is_contradicted(&app).await).then_some(CONTRADICTED);
+    let replication =
+        if answers { app.service.audit.replication().await.ok().flatten() } else { None };
     let health = Health {
+        replica: replication.map(|(state, _)| state.label()),
         status: if ok { "ok" } else { "stopped" },
         entries,
         reason,

@@ -216,7 +216,7 @@ async fn a_keyring_of_schema_1_gets_its_files_keys_moved() {
     let pool = pool::open(&path, PoolRole::Keyring).await.unwrap();
     let first = migrations::keyring().iter().take(1).cloned().collect();
     sqlx::migrate::Migrator::with_migrations(first).run(&pool).await.unwrap();
-    let old = SqlKeyring::new(Pool::Sqlite(pool.clone()), Pool::Sqlite(pool));
+    let old = SqlKeyring::new(Pool::from(pool.clone()), Pool::from(pool));
     // Submission 2's files key doubles as the key of a draft, which has a files key of its own.
     let rows = [(1, 1), (of(1), 11), (2, 2), (of(2), 12), (of(of(2)), 13)];
     old.ensure_submission_keys(&rows.map(|(id, fill)| wrapped(id, 1, fill))).await.unwrap();

@@ -1,0 +1,123 @@
+//! Joins a backup to the replica's chain, and deletes from the replica what no backup needs any more.
+
+use std::{collections::BTreeSet, path::Path};
+
+use attestry_client::failure::Failure;
+use attestry_platform::keys::LogSigners;
+use attestry_store::replica::{KeyPair, state};
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+
+use super::{
+    fetch_list,
+    manifest::{ChainStart, Manifest},
+    place::Place,
+    pool::{COPIES_AT_ONCE, Part, Pool, read_list},
+};
+use crate::{
+    backends::Backends,
+    config::Storage,
+    replica::{archive::Archive, setting},
+};
+
+/// A backup of data that has a replica.
+pub(super) struct Joining {
+    pub keys: KeyPair,
+    location: String,
+    /// Everything that is committed from now on comes after this segment.
+    segment: u64,
+}
+
+impl Joining {
+    /// Has the service encrypt for new keys. Call it before the databases are copied.
+    pub async fn begin(storage: &Storage) -> Result<Option<Self>, Failure> {
+        let Some(location) = setting::recorded(storage)? else { return Ok(None) };
+        let files = storage.databases();
+        let Some(position) = state::read(&files).await.map_err(Failure::service)? else {
+            return Ok(None);
+        };
+        let keys = KeyPair::generate().map_err(Failure::service)?;
+        state::hand_over(&files, &keys).await.map_err(Failure::service)?;
+        Ok(Some(Self { keys, location, segment: position.segment }))
+    }
+
+    /// Takes a copy out of the chain, so that preparing it is not recorded. Returns where the chain continues it.
+    pub async fn detach(
+        joining: Option<&Self>,
+        copy: &Storage,
+    ) -> Result<Option<ChainStart>, Failure> {
+        let files = copy.databases();
+        let position = state::read(&files).await.map_err(Failure::service)?;
+        let start =
+            joining.zip(position).filter(|(it, position)| position.is_followed_with(&it.keys));
+        let start = start.map(|(it, position)| ChainStart {
+            location: it.location.clone(),
+            chain: position.chain,
+            segment: it.segment,
+            sequences: position.sequences,
+        });
+        // The queues stay in a copy that has joined, since the replica may not have them yet.
+        let detached = if start.is_some() {
+            state::write(&files, None).await
+        } else {
+            state::leave(&files).await
+        };
+        detached.map(|()| start).map_err(Failure::service)
+    }
+}
+
+/// The replica's objects from before the databases were copied.
+pub(super) struct Pruning {
+    archive: Archive,
+    parts: BTreeSet<Part>,
+}
+
+impl Pruning {
+    /// Call it before the vault is listed. An object reaches the vault first, so one that the vault then lacks was deleted.
+    pub async fn begin(
+        storage: &Storage,
+        backends: &Backends,
+        signers: &LogSigners,
+    ) -> Result<Option<Self>, Failure> {
+        let Some(location) = setting::recorded(storage)? else { return Ok(None) };
+        let archive = Archive::open(&location, backends, signers, false)?;
+        if !archive.is_own().await? {
+            return Err(Failure::service(format!("the replica {archive} is empty")));
+        }
+        let parts = Pool::read(&archive.place).await?.parts().collect();
+        Ok(Some(Self { archive, parts }))
+    }
+
+    /// Deletes the objects that the service has deleted, and what came before the expired backups. Those are older than
+    /// any backup that is still kept, at any destination.
+    pub async fn finish(
+        self,
+        pool: &Pool<'_>,
+        data: &Place,
+        expired: &[&Manifest],
+        current: Option<&ChainStart>,
+        scratch: &Path,
+    ) -> Result<(), Failure> {
+        let (needed, mut spare): (BTreeSet<Part>, BTreeSet<Part>) =
+            self.parts.iter().partition(|part| pool.is_needed(**part));
+        for manifest in expired {
+            if let Some(list) = fetch_list(data, &manifest.id, scratch).await? {
+                for line in read_list(&list)? {
+                    spare.extend(needed.get(&line?.0));
+                }
+            }
+            if let Some(start) = &manifest.replica {
+                self.archive.delete_before(start.chain, start.segment).await?;
+            }
+        }
+        // A backup of the current chain has expired, so every backup of an earlier chain has too.
+        if let Some(current) = current
+            && expired
+                .iter()
+                .any(|it| it.replica.as_ref().is_some_and(|it| it.chain == current.chain))
+        {
+            self.archive.delete_other_chains(current.chain).await?;
+        }
+        let delete = async |part: Part| self.archive.place.delete(&part.name()).await;
+        stream::iter(spare).map(Ok).try_for_each_concurrent(COPIES_AT_ONCE, delete).await
+    }
+}
