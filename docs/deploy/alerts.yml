@@ -73,6 +73,21 @@ groups:
         annotations:
           summary: "No backup has succeeded for over a day, so no expired keys were deleted either. See docs/operations/backup-and-restore.md."
 
+      # A replica that fails raises AttestryDependencyDown. Remove "none" if you run SQLite without a replica on purpose.
+      - alert: AttestryReplicaUnprotected
+        expr: attestry_replica_state{state=~"none|unprotected|stale"} == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The replica of {{ $labels.instance }} is {{ $labels.state }}, so losing the machine may lose data. Run attestry doctor."
+
+      - alert: AttestryReplicaBehind
+        expr: attestry_replica_lag_seconds > 5
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The replica of {{ $labels.instance }} is behind, and writes wait for it. Check its disk or bucket."
+
       - alert: AttestryErasuresStuck
         expr: max by (job) (attestry_erasure_waiting_seconds) > 900
         labels: { severity: critical }

@@ -24,12 +24,18 @@ use attestry::{
         policies::Policies,
         register::{ISSUED_AT_AGE_MAX_S, ISSUED_AT_AHEAD_MAX_S},
     },
-    store::sqlite::{files::SqliteFiles, keyring::SqliteKeyring, ledger::SqliteLedger},
+    store::sqlite::{keyring::SqliteKeyring, ledger::SqliteLedger},
     store::{files::Files, keyring::Keyring, ledger::Ledger, postgres::Stores},
     vault::{FileKek, Vault, VaultParts, local_objects},
     webhook::Reach,
 };
-use attestry_app::{backends::Backends, backup, restore};
+use attestry::{log::guard::Guard, vault::KeyEncryption};
+use attestry_app::{
+    backends::Backends,
+    backup,
+    replica::{Replica, escrow::Escrow},
+    restore,
+};
 use attestry_proof::format::FormatVersion;
 use attestry_scrub::ocr::Ocr;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -42,6 +48,8 @@ use crate::api::support::{
 
 const STALE: Refusal = (400, "stale-iat", "Issue time out of range");
 const INVITATION: Refusal = (403, "invitation", "Invalid invitation");
+/// A service has a replica if this directory is beside its data.
+pub const REPLICA: &str = "replica";
 pub const DAY: i64 = 86_400;
 
 /// This machine's clock and so many seconds.
@@ -67,7 +75,7 @@ async fn service(
     clock: Arc<dyn Clock>,
     ocr: Option<Arc<dyn Ocr>>,
     policies: &Arc<Policies>,
-) -> (Arc<Service>, Option<Stores>) {
+) -> (Arc<Service>, Option<Stores>, Option<Replica>) {
     let storage = Storage::new(directory.join("data"), None);
     std::fs::create_dir_all(storage.vault()).unwrap();
     let entropy: Arc<dyn Entropy> = Arc::new(OsEntropy);
@@ -76,16 +84,18 @@ async fn service(
         Some(database) => Some(database.open(&storage.data).await.unwrap()),
         None => None,
     };
+    let mut sqlite = None;
     let (ledger, files, keyring) = match &stores {
         Some(stores) => (stores.ledger(), stores.files(), stores.keyring()),
         None => {
             let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await.unwrap());
-            let files = SqliteFiles::new(ledger.writer().clone(), ledger.readers().clone());
-            let keyring = SqliteKeyring::open(&storage.keyring()).await.unwrap();
+            let files = ledger.files();
+            let keyring = Arc::new(SqliteKeyring::open(&storage.keyring()).await.unwrap());
+            sqlite = Some((Arc::clone(&ledger), Arc::clone(&keyring)));
             (
                 ledger as Arc<dyn Ledger>,
                 Arc::new(files) as Arc<dyn Files>,
-                Arc::new(keyring) as Arc<dyn Keyring>,
+                keyring as Arc<dyn Keyring>,
             )
         }
     };
@@ -100,28 +110,34 @@ async fn service(
     let policies = policies.for_format(store.format_version().await.unwrap());
     let first = genesis(&signers, ORIGIN, policies.files(), clock.now()).unwrap();
     let ledger: Arc<dyn Ledger> = if IS_FOREIGN.get() { Arc::new(Foreign(ledger)) } else { ledger };
+    let mut guard: Arc<dyn Guard> = Arc::new(FileGuard::open(&storage.guard, ORIGIN).unwrap());
+    let mut kek: Arc<dyn KeyEncryption> =
+        Arc::new(FileKek::open(&storage.key_encryption_keys(), Arc::clone(&entropy)).unwrap());
+    let (mut objects, mut replica) = (local_objects(&storage.vault()).unwrap(), None);
+    let location = directory.join(REPLICA);
+    if let Some((ledger, keyring)) = sqlite.filter(|_| location.exists()) {
+        let (backends, location) = (Backends::default(), location.to_str().unwrap());
+        let started = Replica::start(&storage, &backends, location, &signers, &ledger, &keyring);
+        let started = replica.insert(Box::pin(started).await.unwrap());
+        guard = started.guard(guard, &ledger).await.unwrap();
+        (objects, kek) = (started.objects(objects), Arc::new(Escrow::depositing(kek, keyring)));
+    }
     let log = Open {
         origin: ORIGIN.to_owned(),
         ledger: Arc::clone(&ledger),
-        guard: Arc::new(FileGuard::open(&storage.guard, ORIGIN).unwrap()),
+        guard,
         signers,
         clock: Arc::clone(&clock),
         entropy: Arc::clone(&entropy),
     };
     let log = log.run(|| first).await.unwrap();
-    let parts = VaultParts {
-        keyring,
-        files,
-        kek: Arc::new(FileKek::open(&storage.key_encryption_keys(), Arc::clone(&entropy)).unwrap()),
-        objects: local_objects(&storage.vault()).unwrap(),
-        entropy: Arc::clone(&entropy),
-    };
+    let parts = VaultParts { keyring, files, kek, objects, entropy: Arc::clone(&entropy) };
     let vault = Vault::open(parts).await.unwrap();
     let service =
         Service::new(log, ledger, vault, policies, clock, entropy, true).with_picture_reader(ocr);
     service.replay_journal().await.unwrap();
     service.register_policies().await.unwrap();
-    (Arc::new(service), stores)
+    (Arc::new(service), stores, replica)
 }
 
 /// A service whose clock is `server.clock_ahead` ahead, with one administrator.
@@ -174,11 +190,15 @@ async fn unopened_with(ocr: Option<Arc<dyn Ocr>>, policies: &Arc<Policies>) -> (
 
 /// Stops the service and starts it again on the same data, with the same clock.
 pub async fn restarted(server: Server) -> Server {
+    restarted_after(server, |_| {}).await
+}
+
+/// The same after a change to the directory that holds its data.
+pub async fn restarted_after(server: Server, change: impl FnOnce(&Path)) -> Server {
     let (admin, ahead) = (server.admin.clone(), Arc::clone(&server.clock_ahead));
-    Server {
-        admin,
-        ..serve(crate::api::support::stopped(server).await, ahead, None, &POLICIES).await
-    }
+    let directory = crate::api::support::stopped(server).await;
+    change(directory.path());
+    Server { admin, ..serve(directory, ahead, None, &POLICIES).await }
 }
 
 /// Writes a backup beside the data directory, which must be on SQLite.
@@ -221,7 +241,7 @@ async fn serve(
     ocr: Option<Arc<dyn Ocr>>,
     policies: &Arc<Policies>,
 ) -> Server {
-    let (service, stores) =
+    let (service, stores, replica) =
         service(directory.path(), Arc::new(Ahead(Arc::clone(&ahead))), ocr, policies).await;
     let address = SocketAddr::from(([127, 0, 0, 1], 0));
     let listener = Listener::bind(address, None, false).await.unwrap();
@@ -241,6 +261,9 @@ async fn serve(
     tokio::spawn(async move {
         let router = attestry::web::router(state, http::limits::Limits::default());
         let served = listener.serve(router, async { drop(stopped.await) }).await;
+        if let Some(replica) = replica {
+            replica.close().await;
+        }
         // Whoever checks the directory next waits until nobody uses it.
         if let Some(service) = Arc::into_inner(own) {
             service.close().await;

@@ -101,15 +101,25 @@ fn a_file_that_was_damaged_before_its_first_backup_is_reported_until_it_is_put_b
 
 /// Makes a backup look as if the clock had shown the time in `id`.
 fn misdate(home: &Path, written: &Value, id: &str, created_at: &str) {
-    for place in ["data", "keys"] {
+    misdate_in(home, ["data", "keys", "log"], written, id, created_at);
+}
+
+pub fn misdate_in(
+    home: &Path,
+    [to, keys_to, data]: [&str; 3],
+    written: &Value,
+    id: &str,
+    created_at: &str,
+) {
+    for place in [to, keys_to] {
         let backups = home.join(place).join("backups");
         fs::rename(backups.join(written["id"].as_str().unwrap()), backups.join(id)).unwrap();
     }
-    let path = home.join("data/backups").join(id).join("manifest");
+    let path = home.join(to).join("backups").join(id).join("manifest");
     let mut manifest: Value =
         serde_json::from_str(fs::read_to_string(&path).unwrap().lines().next().unwrap()).unwrap();
     (manifest["id"], manifest["created_at"]) = (id.into(), created_at.into());
-    let signers = LogSigners::read(&home.join("log/keys")).unwrap();
+    let signers = LogSigners::read(&home.join(data).join("keys")).unwrap();
     let signature = signers.service.sign(format!("attestry/backup/v1\n{manifest}").as_bytes());
     fs::write(path, format!("{manifest}\n{}\n", STANDARD.encode(signature.unwrap()))).unwrap();
 }

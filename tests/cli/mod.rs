@@ -1,11 +1,11 @@
 //! The program as people run it: what it prints, how it exits, and what it leaves on disk.
 
-mod backup;
+pub mod backup;
 mod browser;
 mod folder;
 mod prepared;
 mod proxy;
-mod scene;
+pub mod scene;
 mod scrub;
 pub mod support;
 mod time_server;
@@ -60,7 +60,7 @@ mod releases;
 mod reload;
 mod remote;
 mod replay;
-mod restore;
+pub mod restore;
 mod restore_recalls;
 mod review;
 mod second_reader;
@@ -81,7 +81,7 @@ mod uses;
 mod verify;
 mod walkthrough;
 mod web;
-mod witness_server;
+pub mod witness_server;
 mod witnesses;
 mod workers;
 

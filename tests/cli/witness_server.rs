@@ -54,7 +54,7 @@ fn request(old: u64, leaves: &[Hash]) -> String {
     format!("old {old}\n{proof}\n{}", checkpoint(leaves))
 }
 
-fn start(home: &Path, trust: &Path) -> Service {
+pub fn start(home: &Path, trust: &Path) -> Service {
     let state = home.join("witness");
     let arguments =
         ["--json", "witness", "--listen", "127.0.0.1:0", "--name", "lab.example/witness"];

@@ -175,6 +175,9 @@ const BEYOND: [&str; 41] = [
     "witness_conflicts",
     "log_format",
     "client_versions",
+    "replica_state",
+    "replica_queue",
+    "replica_journals",
     "_sqlx_migrations",
 ];
 

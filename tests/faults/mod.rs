@@ -12,6 +12,7 @@ mod observer;
 mod outages;
 mod people;
 mod refusals;
+mod replica;
 mod restore;
 mod schedules;
 mod site;

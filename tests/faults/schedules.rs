@@ -9,7 +9,7 @@ use attestry_proof::hash::Hash;
 
 use super::{
     observer::{Observer, Promise, require_stopped},
-    site::{Engine, Site, Stores},
+    site::{Database, Engine, ReplicaKind, Site, Stores},
 };
 use crate::{
     cli::support::SERVICE,
@@ -34,18 +34,21 @@ enum Fault {
     Silence,
     Vault,
     KeyService,
+    Replica,
+    /// A crash after which only the backup and the replica are left.
+    LostMachine,
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn ten_schedules_keep_one_history() {
     if let Ok(seed) = std::env::var("FAULT_SEED") {
         let seed = seed.parse().unwrap();
-        run(seed, layout_of(seed)).await;
+        run(seed, layout_of(seed), None).await;
         return;
     }
     let (mut injected, mut stops) = (BTreeSet::new(), 0);
     for seed in 0..10 {
-        let (faults, has_stopped) = run(seed, layout_of(seed)).await;
+        let (faults, has_stopped) = run(seed, layout_of(seed), None).await;
         injected.extend(faults);
         stops += usize::from(has_stopped);
     }
@@ -54,24 +57,54 @@ async fn ten_schedules_keep_one_history() {
     assert!((2..=8).contains(&stops), "{stops} of 10 schedules lost entries");
 }
 
-/// A schedule mostly waits for retries, so several run at once.
+#[tokio::test(flavor = "multi_thread")]
+async fn three_schedules_with_a_replica_lose_nothing() {
+    let mut injected = BTreeSet::new();
+    for (seed, kind) in
+        [(1, ReplicaKind::Directory), (2, ReplicaKind::Directory), (3, ReplicaKind::Bucket)]
+    {
+        injected.extend(run(seed, (Engine::Sqlite, Stores::Local), Some(kind)).await.0);
+    }
+    assert!(
+        [Fault::Crash, Fault::Replica, Fault::LostMachine].iter().all(|it| injected.contains(it)),
+        "{injected:?}"
+    );
+}
+
 #[test]
 #[ignore = "a long sweep; tests/run --deep"]
 fn five_hundred_schedules_keep_one_history() {
+    sweep(|seed| (layout_of(seed), None));
+}
+
+/// One in five has MinIO, and one in ten has its vault, guard and root key elsewhere too.
+#[test]
+#[ignore = "a long sweep; tests/run --deep"]
+fn five_hundred_schedules_with_a_replica_lose_nothing() {
+    sweep(|seed| {
+        let stores = if seed % 10 == 3 { Stores::Remote } else { Stores::Local };
+        let kind = if seed.is_multiple_of(5) { ReplicaKind::Minio } else { ReplicaKind::Directory };
+        ((Engine::Sqlite, stores), Some(kind))
+    });
+}
+
+/// A schedule mostly waits for retries, so several run at once. `FAULT_SEEDS=FIRST..END` chooses other seeds.
+fn sweep(layout: fn(u64) -> ((Engine, Stores), Option<ReplicaKind>)) {
     const AT_ONCE: usize = 7;
+    let seeds = std::env::var("FAULT_SEEDS").unwrap_or_else(|_| "10..510".to_owned());
+    let (first, end) = seeds.split_once("..").unwrap();
+    let (first, end): (u64, u64) = (first.parse().unwrap(), end.parse().unwrap());
     std::thread::scope(|scope| {
-        for first in (10..).take(AT_ONCE) {
+        for first in (first..).take(AT_ONCE) {
             scope.spawn(move || {
-                for seed in (first..510).step_by(AT_ONCE) {
+                for seed in (first..end).step_by(AT_ONCE) {
+                    let (stores, replica) = layout(seed);
                     let schedule = move || {
-                        tokio::runtime::Runtime::new().unwrap().block_on(run(seed, layout_of(seed)))
+                        tokio::runtime::Runtime::new().unwrap().block_on(run(seed, stores, replica))
                     };
-                    std::thread::Builder::new()
-                        .name(format!("seed {seed}"))
-                        .spawn(schedule)
-                        .unwrap()
-                        .join()
-                        .unwrap();
+                    let thread = std::thread::Builder::new().name(format!("seed {seed}"));
+                    thread.spawn(schedule).unwrap().join().unwrap();
+                    println!("seed {seed} passed");
                 }
             });
         }
@@ -101,9 +134,16 @@ struct Schedule {
 }
 
 /// Returns the faults that were injected, and whether the service had to stop.
-async fn run(seed: u64, (engine, stores): (Engine, Stores)) -> (BTreeSet<Fault>, bool) {
-    println!("seed {seed}: {engine:?}, {stores:?}");
+async fn run(
+    seed: u64,
+    (engine, stores): (Engine, Stores),
+    replica: Option<ReplicaKind>,
+) -> (BTreeSet<Fault>, bool) {
+    println!("seed {seed}: {engine:?}, {stores:?}, {replica:?}");
     let mut site = Site::start(engine, stores).await;
+    if let Some(kind) = replica {
+        site.replicate(kind);
+    }
     site.database.save().await;
     let (observer, numbers) = (Observer::of(&site), Numbers(seed));
     let mut it = Schedule {
@@ -141,8 +181,12 @@ impl Schedule {
 
     fn choose_fault(&mut self, step: usize) -> Option<Fault> {
         let mut possible = vec![Fault::Crash, Fault::Guard];
-        // Most rollbacks end the schedule.
-        possible.extend((step >= STEPS / 3).then_some(Fault::Rollback));
+        if self.site.replica.is_some() {
+            possible.extend([Fault::Replica, Fault::LostMachine]);
+        } else {
+            // Most rollbacks end the schedule.
+            possible.extend((step >= STEPS / 3).then_some(Fault::Rollback));
+        }
         possible.extend(self.site.database.postgres().map(|_| Fault::LostCommit));
         possible.extend(self.site.remote.iter().flat_map(|_| [Fault::Vault, Fault::KeyService]));
         let fault = self.pick(&possible);
@@ -159,9 +203,13 @@ impl Schedule {
         let refusal = self.pick(&[Refusal::Everything, Refusal::Writes, Refusal::Acknowledgments]);
         match (fault, &self.site.remote) {
             (Some(Fault::Rollback), _) => return self.roll_back(step).await,
-            (Some(Fault::Crash), _) => {
-                self.crash(step).await;
+            (Some(Fault::Crash | Fault::LostMachine), _) => {
+                self.crash(step, fault == Some(Fault::LostMachine)).await;
                 return false;
+            }
+            (Some(Fault::Replica), _) => self.site.break_replica(Some(refusal)),
+            (None, _) if self.site.replica.is_some() && step == STEPS / 2 => {
+                _ = self.site.back_up()
             }
             (Some(Fault::LostCommit), _) => {
                 self.site.database.postgres().unwrap().proxy.lose_next_commit()
@@ -201,12 +249,20 @@ impl Schedule {
         }
         self.observer.check_reads(&self.site).await;
 
+        if fault == Some(Fault::Replica) {
+            assert!(!self.observer.attest(&self.site).await, "acknowledged without the replica");
+            self.site.break_replica(None);
+        }
         if let Some(remote) = &self.site.remote {
             remote.s3.state().refusals.clear();
             remote.transit.state().is_sealed = false;
         } else if fault == Some(Fault::Guard) {
-            assert!(!self.observer.attest(&self.site).await, "acknowledged without the guard");
-            let live = self.site.get("/health/live").await.status(503).json();
+            let has_stopped = async || {
+                assert!(!self.observer.attest(&self.site).await, "acknowledged without the guard");
+                Some(self.site.get("/health/live").await).filter(|it| it.status == 503)
+            };
+            // An outage of the replica that has just ended may still keep requests from the guard.
+            let live = eventually("the log to stop", has_stopped).await.json();
             assert_eq!(live["reason"], "the log has stopped: the guard failed");
             self.site.kill(0);
             fs::rename(guard_file.with_extension("away"), &guard_file).unwrap();
@@ -229,7 +285,7 @@ impl Schedule {
     }
 
     /// Kills the node in the middle of a piece of work, or of what follows from it.
-    async fn crash(&mut self, step: usize) {
+    async fn crash(&mut self, step: usize, loses_machine: bool) {
         let (work, delay) = (self.choose_work(), Duration::from_millis(self.numbers.below(60)));
         let kill = async {
             tokio::time::sleep(delay).await;
@@ -237,7 +293,15 @@ impl Schedule {
         };
         tokio::join!(work.run(&self.site, &mut self.observer, step), kill);
         self.site.kill(self.node);
-        self.site.start_node(self.node);
+        if self.site.replica.is_some() {
+            let restored = Database::leaves_in(&self.site.rehearse().await.data()).await;
+            assert!(self.observer.is_on(&restored), "the replica lacks a signed head");
+        }
+        if loses_machine {
+            self.site.replace_machine();
+        } else {
+            self.site.start_node(self.node);
+        }
         self.site.ask(self.node);
         self.observer.check_reads(&self.site).await;
     }
@@ -286,6 +350,9 @@ impl Schedule {
         for node in (0..site.node_count()).filter(|_| has_stopped) {
             site.ask(node);
             require_stopped(site).await;
+        }
+        if site.replica.is_some() {
+            site.require_replicated().await;
         }
         site.kill_all();
         if has_stopped {

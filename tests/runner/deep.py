@@ -67,7 +67,9 @@ def _journeys(checks: Checks) -> list[Step]:
 
 
 def _faults(checks: Checks) -> list[Step]:
-    return [checks.tests("500 fault schedules", "suite", ["--ignored", *FAULT_SCHEDULES])]
+    installed = tools.install("nginx, MinIO and Vault", tools.SERVERS, [checks.programs])
+    arguments = ["--ignored", *FAULT_SCHEDULES]
+    return [installed, checks.tests("1,000 fault schedules", "suite", arguments, after=[installed])]
 
 
 def _postgres(checks: Checks) -> list[Step]:

@@ -9,6 +9,7 @@ pub mod language_model;
 pub mod postgres;
 pub mod postgres_proxy;
 pub mod process;
+pub mod replica;
 pub mod s3;
 pub mod statements;
 pub mod transit;

@@ -16,7 +16,7 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(60);
 const STOP_POLL: Duration = Duration::from_millis(20);
 
 /// The service under test.
-#[derive(clap::Args)]
+#[derive(Clone, Default, clap::Args)]
 pub struct ServiceOptions {
     /// Empty PostgreSQL database to fill instead of SQLite. Its password is read from ATTESTRY_DATABASE_PASSWORD.
     #[arg(long, value_name = "URL")]
@@ -24,12 +24,19 @@ pub struct ServiceOptions {
     /// Another build of attestry to run as the service, for comparison. Default: this one.
     #[arg(long, value_name = "PROGRAM")]
     service: Option<PathBuf>,
+    #[arg(skip)]
+    variables: Vec<(&'static str, String)>,
 }
 
 impl ServiceOptions {
     /// The same program on another database.
     pub(super) fn with_database(&self, database: Option<String>) -> Self {
-        Self { database, service: self.service.clone() }
+        Self { database, ..self.clone() }
+    }
+
+    /// The same with a variable in the service's environment.
+    pub(super) fn with_variable(&self, name: &'static str, value: String) -> Self {
+        Self { variables: vec![(name, value)], ..self.clone() }
     }
 
     /// Starts it on this data directory.
@@ -46,10 +53,7 @@ impl ServiceOptions {
         data: &Path,
         flags: &[&str],
     ) -> Result<ServiceProcess, Failure> {
-        match &self.service {
-            Some(program) => ServiceProcess::run(program, data, self.database.as_deref(), flags),
-            None => ServiceProcess::start_with(data, self.database.as_deref(), flags),
-        }
+        ServiceProcess::run(self, data, flags)
     }
 }
 
@@ -94,16 +98,16 @@ impl ServiceProcess {
         database: Option<&str>,
         flags: &[&str],
     ) -> Result<Self, Failure> {
-        Self::run(&std::env::current_exe().map_err(Failure::service)?, data, database, flags)
+        Self::run(
+            &ServiceOptions::default().with_database(database.map(str::to_owned)),
+            data,
+            flags,
+        )
     }
 
-    fn run(
-        program: &Path,
-        data: &Path,
-        database: Option<&str>,
-        flags: &[&str],
-    ) -> Result<Self, Failure> {
-        let mut command = Command::new(program);
+    fn run(options: &ServiceOptions, data: &Path, flags: &[&str]) -> Result<Self, Failure> {
+        let program = options.service.clone().map_or_else(std::env::current_exe, Ok);
+        let mut command = Command::new(program.map_err(Failure::service)?);
         command
             .args(["serve", "--json", "--listen", "127.0.0.1:0", "--data"])
             .arg(data)
@@ -111,7 +115,8 @@ impl ServiceProcess {
         remove_settings(&mut command);
         // A few keys simulate many users. Earlier releases have no such limit: they ignore the variable, but refuse the flag.
         command.env("ATTESTRY_MAX_REQUESTS_PER_SECOND", "0");
-        if let Some(url) = database {
+        command.envs(options.variables.iter().cloned());
+        if let Some(url) = &options.database {
             command.env("ATTESTRY_DATABASE", url);
         }
         if std::env::var_os("RUST_LOG").is_none() {

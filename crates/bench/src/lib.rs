@@ -30,6 +30,7 @@ mod quotas;
 mod receipts;
 mod relay;
 mod release;
+mod replica;
 mod search;
 mod similar;
 mod soak;
@@ -75,6 +76,8 @@ pub enum Command {
     Append(append::Arguments),
     /// Register whole submissions as the browser signs them, until they are searchable.
     Submissions(submissions::Arguments),
+    /// Register submissions with a replica and without, and restore from it.
+    Replica(replica::Arguments),
     /// Fill a new log with submissions that await review, for the page benchmark.
     FillQueue(queue::Arguments),
     /// Take whole submissions of Office files through upload, scan, indexing, review and clearance.
@@ -112,6 +115,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
     match command {
         Command::Append(arguments) => append::run(&arguments, output),
         Command::FillQueue(arguments) => queue::run(&arguments, output),
+        Command::Replica(arguments) => replica::run(&arguments, output),
         Command::Submissions(arguments) => submissions::run(&arguments, output),
         Command::Intake(arguments) => intake::run(&arguments, output),
         Command::Soak(arguments) => soak::run(&arguments, output),

@@ -17,7 +17,7 @@ pub(super) struct Relay {
 }
 
 impl Relay {
-    /// Starts a relay to the server of a PostgreSQL URL, and points the URL at the relay.
+    /// Starts a relay to the server of a PostgreSQL or HTTP URL, and points the URL at the relay.
     pub(super) fn before(url: &mut String, delay: Duration) -> Result<Self, Failure> {
         let mut parsed = reqwest::Url::parse(url).map_err(Failure::usage)?;
         let server = parsed.socket_addrs(|| Some(5432)).map_err(Failure::usage)?;

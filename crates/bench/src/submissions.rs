@@ -42,16 +42,16 @@ pub struct Arguments {
     #[arg(long)]
     one_by_one: bool,
     #[command(flatten)]
-    subject: ServiceOptions,
+    pub(super) subject: ServiceOptions,
 }
 
 #[derive(Debug, Serialize)]
-struct Report {
+pub(super) struct Report {
     submissions: u32,
-    entries: usize,
+    pub entries: usize,
     connections: u16,
     one_by_one: bool,
-    entries_per_second: f64,
+    pub entries_per_second: f64,
     searchable_entries_per_second: f64,
     /// Of the strict signature verifications per second of all cores.
     searchable_share_of_bound: f64,
@@ -60,7 +60,7 @@ struct Report {
     latency_ms_p99: f64,
     /// Indexing included.
     service_processor_us_per_entry: Option<f64>,
-    memory_peak_bytes: Option<u64>,
+    pub memory_peak_bytes: Option<u64>,
     strict_verify_per_second_per_core: f64,
     machine: Machine,
 }
@@ -94,7 +94,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     Ok(ExitCode::SUCCESS)
 }
 
-async fn measure(
+pub(super) async fn measure(
     arguments: &Arguments,
     service: &ServiceProcess,
     trust: &Path,

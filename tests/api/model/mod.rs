@@ -8,12 +8,14 @@ mod leavers;
 mod legal;
 mod organizations;
 mod people;
+mod replica;
 mod restore;
 mod routes;
 mod work;
 
 use std::collections::BTreeSet;
 
+use attestry::config::Storage;
 use attestry_proof::{
     format::{Feature, FormatVersion},
     hash::Hash,
@@ -411,13 +413,45 @@ impl World {
     }
 }
 
+/// When a history is restored from its backup and its replica.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Losses {
+    /// It has no replica.
+    Never,
+    AtTheEnd,
+    /// It also continues on a restored machine once.
+    AfterEachStep,
+}
+
 async fn run(seed: u64, steps: usize, format: FormatVersion) -> BTreeSet<&'static str> {
+    let is_replicated = format == FormatVersion::LATEST && seed % 8 != 7;
+    run_with(seed, steps, format, if is_replicated { Losses::AtTheEnd } else { Losses::Never })
+        .await
+}
+
+async fn run_with(
+    seed: u64,
+    steps: usize,
+    format: FormatVersion,
+    mut losses: Losses,
+) -> BTreeSet<&'static str> {
     const RESTART: usize = 54;
     let mut world = Box::pin(World::new(seed, format)).await;
+    if engine::schema_of(&Storage::new(world.server.directory.path().join("data"), None)).is_some()
+    {
+        losses = Losses::Never;
+    }
+    if losses != Losses::Never {
+        world = Box::pin(world.replicate()).await;
+    }
     for step in 0..steps {
         let action = [0, 4, 0].get(step).copied().unwrap_or_else(|| world.dice.below(RESTART + 1));
         println!("seed {seed}, step {step}: action {action}");
-        if step == steps * 3 / 4 && seed % 8 == 7 && format.supports(Feature::Succession) {
+        if losses == Losses::Never
+            && step == steps * 3 / 4
+            && seed % 8 == 7
+            && format.supports(Feature::Succession)
+        {
             world = Box::pin(world.lose_a_release()).await;
         }
         if action == RESTART {
@@ -427,6 +461,15 @@ async fn run(seed: u64, steps: usize, format: FormatVersion) -> BTreeSet<&'stati
             Box::pin(world.act(action)).await;
         }
         Box::pin(world.settle()).await;
+        if losses == Losses::AfterEachStep {
+            Box::pin(world.rehearse_a_restore()).await;
+            if step == steps / 3 {
+                world.back_up_elsewhere();
+            } else if step == steps * 2 / 3 {
+                world = Box::pin(world.lose_the_machine()).await;
+                Box::pin(world.settle()).await;
+            }
+        }
     }
     Box::pin(world.exclude_everything()).await;
     Box::pin(world.release()).await;
@@ -435,6 +478,9 @@ async fn run(seed: u64, steps: usize, format: FormatVersion) -> BTreeSet<&'stati
     }
     Box::pin(world.settle()).await;
     Box::pin(world.check_records()).await;
+    if losses != Losses::Never {
+        Box::pin(world.rehearse_a_restore()).await;
+    }
     fsck(world.server).await;
     world.seen
 }

@@ -118,6 +118,11 @@ impl Database {
         })
     }
 
+    /// The same in another data directory.
+    pub async fn leaves_in(data: &Path) -> Vec<Hash> {
+        Self { ledger: data.join("ledger.db"), postgres: None }.leaves().await
+    }
+
     /// Keeps the present state for [`Database::roll_back`]. A standby keeps the first one.
     pub async fn save(&mut self) {
         match &mut self.postgres {

@@ -2,6 +2,7 @@
 
 mod cast;
 mod database;
+mod replica;
 
 use std::{fs, path::PathBuf, process::Command};
 
@@ -11,6 +12,7 @@ use tempfile::TempDir;
 pub use self::{
     cast::{Cast, Item},
     database::{Database, Engine},
+    replica::ReplicaKind,
 };
 use crate::{
     api::support::{Answer, Server},
@@ -38,6 +40,7 @@ pub struct Site {
     pub client: Server,
     pub database: Database,
     pub remote: Option<Remote>,
+    pub replica: Option<replica::Replica>,
     pub home: TempDir,
 }
 
@@ -49,7 +52,15 @@ impl Site {
         let database = Database::start(engine, home.path());
         let count = if remote.is_some() && engine != Engine::Sqlite { 2 } else { 1 };
         let nodes = (0..count).map(|_| None).collect();
-        let mut site = Self { nodes, cast, client: Server::start().await, database, remote, home };
+        let mut site = Self {
+            nodes,
+            cast,
+            client: Server::start().await,
+            database,
+            remote,
+            replica: None,
+            home,
+        };
         if !site.options().is_empty() {
             site.run(&["migrate"]).exits(DONE);
         }
@@ -92,6 +103,7 @@ impl Site {
             options.push(("guard", "s3://guard/log".to_owned()));
             options.push(("kek", remote.transit.key_url.clone()));
         }
+        options.extend(self.replica.iter().map(|it| ("replica", it.place.location.clone())));
         options
     }
 
@@ -101,6 +113,8 @@ impl Site {
         if let Some(remote) = &self.remote {
             command.envs(remote.s3.variables()).env("ATTESTRY_KEK_TOKEN", node.to_string());
         }
+        let of_replica = self.replica.iter().flat_map(|it| &it.place.variables);
+        command.envs(of_replica.map(|(name, value)| (format!("ATTESTRY_REPLICA_{name}"), value)));
         command
     }
 
@@ -117,9 +131,14 @@ impl Site {
     }
 
     pub fn start_node(&mut self, node: usize) {
+        self.start_node_with(node, &[]);
+    }
+
+    pub fn start_node_with(&mut self, node: usize, more: &[&str]) {
         let serve =
             ["serve", "--listen", "127.0.0.1:0", "--no-scan", "--job-interval", JOB_INTERVAL_MS];
-        self.nodes[node] = Some(Service::run(self.command(node, &serve), &self.data(node)));
+        self.nodes[node] =
+            Some(Service::run(self.command(node, &[&serve, more].concat()), &self.data(node)));
     }
 
     /// Starts the only node again, with scanning, and with a limit on its memory that its workers inherit.

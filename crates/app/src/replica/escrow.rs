@@ -12,7 +12,7 @@ use futures_util::future::BoxFuture;
 use zeroize::Zeroizing;
 
 /// Key-encryption keys, and their relation to the replica.
-pub(crate) struct Escrow {
+pub struct Escrow {
     kek: Arc<dyn KeyEncryption>,
     role: Role,
 }

@@ -4,7 +4,7 @@
 //! the vault's objects, the root key and the guard's journals. See `docs/development/replication.md`.
 
 pub(crate) mod archive;
-pub(crate) mod escrow;
+pub mod escrow;
 pub(crate) mod guard;
 pub(crate) mod objects;
 pub(crate) mod segment;
@@ -39,7 +39,7 @@ use self::{
 use crate::{backends::Backends, config::Storage};
 
 /// A replica that this process is writing. Dropping it stops the shipping.
-pub(crate) struct Replica {
+pub struct Replica {
     shipper: Arc<Shipper>,
     task: JoinHandle<()>,
     _lock: Option<DirectoryLock>,
