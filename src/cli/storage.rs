@@ -91,6 +91,11 @@ impl StorageArguments {
         self.s3_instance_credentials
     }
 
+    /// Whether a PostgreSQL database was named. No file is read.
+    pub const fn names_database(&self) -> bool {
+        self.database.is_some()
+    }
+
     /// The PostgreSQL database that was named, with its password.
     pub fn address(&self) -> Result<Option<Address>, Failure> {
         let Some(url) = &self.database else { return Ok(None) };

@@ -8,6 +8,7 @@ mod inspect;
 mod nodes;
 mod pooler;
 mod pools;
+mod replication;
 pub(crate) mod schema;
 pub(crate) mod session;
 mod snapshot;
@@ -20,6 +21,7 @@ pub use self::{
     address::Address,
     import::Imported,
     nodes::{Lease, Nodes, SharedState},
+    replication::{Archiving, Replication, Standby, StandbyState},
     schema::Contents,
 };
 use self::{

@@ -29,7 +29,7 @@ macro_rules! installation_lock {
 }
 
 /// A commit that is acknowledged and then lost would put the guard ahead of the ledger.
-const SESSION: &str =
+pub(super) const SESSION: &str =
     "SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off';
      SET jit = off;";
 
@@ -229,7 +229,10 @@ async fn set_up(
     run(connection, settings).await
 }
 
-async fn run(connection: &mut PgConnection, statements: &'static str) -> Result<(), sqlx::Error> {
+pub(super) async fn run(
+    connection: &mut PgConnection,
+    statements: &'static str,
+) -> Result<(), sqlx::Error> {
     sqlx::Executor::execute(connection, sqlx::raw_sql(statements)).await.map(drop)
 }
 

@@ -1,5 +1,6 @@
 //! `attestry doctor`: runs every check at once against the settings of `serve`, and reports within a fixed time.
 
+mod postgres;
 mod probes;
 
 use std::{
@@ -29,9 +30,9 @@ struct Row {
 pub(in crate::cli) fn run(arguments: Arguments, output: &Output) -> ExitCode {
     let deadline = Instant::now() + DEADLINE;
     let arguments = Arc::new(arguments);
-    let running = Vec::from_iter(
-        Check::all().map(|check| (check.name(), start(check, Arc::clone(&arguments)))),
-    );
+    let checks = Check::all().chain(postgres::checks(&arguments));
+    let running =
+        Vec::from_iter(checks.map(|check| (check.name(), start(check, Arc::clone(&arguments)))));
     let mut rows = Vec::new();
     for (name, result) in running {
         let finding = result.recv_timeout(deadline.saturating_duration_since(Instant::now())).unwrap_or_else(|_| {

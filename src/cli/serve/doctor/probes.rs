@@ -40,6 +40,7 @@ pub(super) enum Check {
     SecondReader,
     Mail,
     SingleSignOn,
+    Postgres(super::postgres::PostgresCheck),
     Store(Dependency),
     Backups,
 }
@@ -71,6 +72,7 @@ impl Check {
             Self::SecondReader => "second-reader",
             Self::Mail => installation::MAIL,
             Self::SingleSignOn => "single-sign-on",
+            Self::Postgres(check) => check.name(),
             Self::Store(dependency) => dependency.label(),
             Self::Backups => "backups",
         }
@@ -102,6 +104,7 @@ Self::BrowserModule if arguments.no_browser_module => Verdict::Warning.because(
             Self::SecondReader => second_reader(arguments).await?,
             Self::Mail => mail(arguments.mail.as_deref()).await?,
             Self::SingleSignOn => single_sign_on(arguments).await?,
+            Self::Postgres(check) => check.run(stores(arguments)?.address).await,
             Self::Store(dependency) => stores(arguments)?.check(dependency).await,
             Self::Backups => stores(arguments)?.backups().await,
         })
