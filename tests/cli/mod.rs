@@ -52,6 +52,7 @@ mod pins;
 mod policy;
 mod portal;
 mod postgres;
+mod postgres_recovery;
 mod programs;
 mod purge;
 mod quotas;

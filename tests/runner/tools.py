@@ -73,6 +73,7 @@ BASIC = [
     Tool("qpdf", "qpdf"),
     Tool("PostgreSQL", "postgresql", _has_postgres),
     Tool("pgbouncer", "pgbouncer"),
+    Tool("pgbackrest", "pgbackrest"),
 ]
 LLAMA = Tool("llama-server", "llama.cpp", is_conda=True)
 BROWSERS = [

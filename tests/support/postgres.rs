@@ -16,8 +16,17 @@ pub struct Cluster {
 impl Cluster {
     /// With a port, it also accepts TLS connections with a password on 127.0.0.1.
     pub fn start(port: Option<u16>) -> Self {
+        Self::of_script("postgres.sh", port)
+    }
+
+    /// Two hosts that follow the manual's recipe. `postgres_recipe.sh` lists their commands.
+    pub fn of_recipe() -> Self {
+        Self::of_script("postgres_recipe.sh", None)
+    }
+
+    fn of_script(name: &str, port: Option<u16>) -> Self {
         let mut script = Command::new("bash");
-        script.arg(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/support/postgres.sh"));
+        script.arg(format!("{}/tests/support/{name}", env!("CARGO_MANIFEST_DIR")));
         script.args(port.map(|port| port.to_string())).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut script = script.spawn().unwrap();
         let mut answers = BufReader::new(script.stdout.take().unwrap());
