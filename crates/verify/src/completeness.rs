@@ -207,6 +207,10 @@ impl Completeness {
         if let Some(word) = later {
             self.summary += &format!("; its status is {} since entry {}", word.status, word.index);
         }
+        for lost in state.lost_statuses_of(index.subject.0) {
+            self.summary += &format!("; {lost}");
+            self.later_status = state.status_in_force(index.subject.0).map(|it| it.status.as_str());
+        }
     }
 }
 

@@ -6,6 +6,7 @@
 
 #[doc(hidden)]
 pub mod export;
+mod lost;
 mod records;
 mod subjects;
 mod word;
@@ -32,6 +33,8 @@ use serde::de::{DeserializeOwned, Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+#[doc(hidden)]
+pub use self::lost::RetainedStatus;
 pub(crate) use self::subjects::Listed;
 use self::subjects::Subjects;
 pub use self::word::Word;
@@ -144,6 +147,8 @@ pub struct Follower {
     subjects: Option<Subjects>,
     /// Public entries that this version cannot read.
     unread: BTreeSet<u64>,
+    /// Verified statuses that a restore lost, and that the successor has not answered.
+    lost: BTreeMap<Uuid, Vec<RetainedStatus>>,
 }
 
 /// The same as it is kept.
@@ -168,6 +173,9 @@ struct Kept<'a, S> {
     subjects: Option<S>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     unread: BTreeSet<u64>,
+    /// Earlier versions refuse a file with this member. If they passed over it, they would clear recalled work.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    lost: BTreeMap<Uuid, Vec<RetainedStatus>>,
 }
 
 /// Reads all words before the map is made: one by one, they would leave half of it empty.
@@ -227,6 +235,7 @@ impl Follower {
             lineage: Lineage::default(),
             subjects: Some(Subjects::new()),
             unread: BTreeSet::new(),
+            lost: BTreeMap::new(),
         }
     }
 
@@ -281,14 +290,18 @@ impl Follower {
         &self.lineage
     }
 
-    /// Follows the log into its successors. If entries were read that a restore lost, it begins again with nothing.
+    /// Follows the log into its successors. If entries were read that a restore lost, it begins again at entry 0.
+    /// The recalls and suspensions among them stay in force: see [`Follower::disposition`].
     #[must_use]
-    pub fn continued_in(self, lineage: &Lineage) -> Self {
+    pub fn continued_in(mut self, lineage: &Lineage) -> Self {
         let origin = lineage.current(&self.origin).to_owned();
         let last = self.size().0.checked_sub(1);
         let is_lost = last.is_some_and(|last| lineage.is_lost(&self.origin, last));
-        let kept = if is_lost { Self::new(&origin) } else { self };
-        Self { origin, lineage: lineage.clone(), ..kept }
+        if is_lost {
+            self.retain_lost_statuses(lineage);
+            self = self.restarted();
+        }
+        Self { origin, lineage: lineage.clone(), ..self }
     }
 
     /// Reads what [`Follower::write`] wrote.
@@ -331,6 +344,7 @@ impl Follower {
             key_ends,
             successions,
             unread,
+            lost,
             ..
         } = kept;
         let (words, lineage) = (words.into_owned(), Lineage::from_iter(successions));
@@ -350,6 +364,7 @@ impl Follower {
             lineage,
             subjects,
             unread,
+            lost,
         })
     }
 
@@ -380,6 +395,7 @@ impl Follower {
             successions: self.lineage.successions().to_vec(),
             subjects: self.subjects.as_ref(),
             unread: self.unread.clone(),
+            lost: self.lost.clone(),
         };
         let mut to = BufWriter::new(to);
         serde_json::to_writer(&mut to, &kept)?;
@@ -408,16 +424,30 @@ impl Follower {
             .or_else(|| self.lineage.service_key(id))
     }
 
-    /// The last word on each submission that has one.
+    /// The log's last word on each submission that has one. After a restore, [`Follower::status_in_force`] may allow less.
     #[must_use]
     pub const fn words(&self) -> &BTreeMap<Uuid, Word> {
         &self.words
     }
 
     /// Whether a submission is suspended in, or recalled from, a release for this purpose that was judged at this
-    /// size of the log; `None` if its last word allows the use, or it has none.
+    /// size of the log; `None` if its last word allows the use, or it has none. A verified status that a restore lost
+    /// counts too, until the successor repeats the recall, or logs a status after the suspension.
     #[must_use]
     pub fn disposition(
+        &self,
+        submission: Uuid,
+        purpose: Purpose,
+        judged_at: u64,
+    ) -> Option<Disposition> {
+        let lost = self.overriding_status(submission, purpose, judged_at);
+        lost.map(|(_, demand)| demand).or(self.logged_disposition(submission, purpose, judged_at))
+    }
+
+    /// The same according to the log alone.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn logged_disposition(
         &self,
         submission: Uuid,
         purpose: Purpose,
@@ -645,6 +675,7 @@ impl Follower {
     pub fn settle(&mut self, note: &[u8], policy: &TrustPolicy) -> Result<(), FollowError> {
         self.require(&policy.evaluate(note)?)?;
         self.checkpoint = Some(String::from_utf8_lossy(note).into_owned());
+        self.drop_answered_statuses();
         Ok(())
     }
 

@@ -198,9 +198,11 @@ impl StatusProofReport {
         let newer =
             log.words().get(&claim.subject.0).filter(|it| Some(it.index) > claim.status_entry);
         let outdated = newer.filter(|it| it.index < claim.size && is_shared(&it.index));
+        let lost = log.lost_statuses_of(claim.subject.0).next();
+        let later = lost.and(log.status_in_force(claim.subject.0)).or(newer.copied());
         match outdated.map(|it| Refutation::Outdated(it.index)).or(wrong) {
             Some(refutation) => self.refute(refutation),
-            None => self.later_status = newer.map(|it| it.status).or(self.later_status),
+            None => self.later_status = later.map(|it| it.status).or(self.later_status),
         }
     }
 

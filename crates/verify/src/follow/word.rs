@@ -86,6 +86,17 @@ impl Word {
         self.allows(Some(purpose)) && self.taken_back(purpose, LeafIndex(size.0)).is_none()
     }
 
+    /// The same without the purposes that are not allowed.
+    pub(super) fn narrowed(mut self, is_allowed: impl Fn(Purpose) -> bool) -> Self {
+        for purpose in Purpose::ALL {
+            self.allowed[*purpose as usize] &= is_allowed(*purpose);
+        }
+        if self.status == SubmissionStatus::Cleared && !self.allows(None) {
+            self.status = SubmissionStatus::Uncleared;
+        }
+        self
+    }
+
     pub(super) fn after(
         before: Option<Self>,
         status: SubmissionStatus,

@@ -58,7 +58,7 @@ impl ReleaseFolder {
         let members: BTreeSet<Uuid> = proven.iter().map(|file| file.submission).collect();
         let against: Vec<_> = members.iter().filter_map(|id| words.against(*id)).collect();
         let listed = Listed { taken_back: against.len(), ..Listed::default() };
-        against.into_iter().for_each(|fault| tally.fault(fault));
+        against.into_iter().for_each(|finding| tally.add(finding));
         let report = ReleaseReport::new(&self.path, &stated, &listed, (options, None), tally);
         ReleaseReport { proven_files: Some(proven), attestations: None, ..report }
     }

@@ -178,7 +178,7 @@ impl Scan<'_> {
                     if let Some(status) =
                         id.filter(|_| !is_member).and_then(|id| self.words.against(id))
                     {
-                        self.tally.fault(status);
+                        self.tally.add(status);
                         continue;
                     }
                     let path = format!("{SUBMISSIONS}/{name}");
@@ -248,8 +248,8 @@ impl Scan<'_> {
         }) {
             self.tally.tasks_differ();
         }
-        if let Some(fault) = self.words.against(submission) {
-            self.tally.fault(fault);
+        if let Some(finding) = self.words.against(submission) {
+            self.tally.add(finding);
             return None;
         }
         Some(openings)

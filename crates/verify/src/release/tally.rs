@@ -146,7 +146,7 @@ impl Tally {
         });
     }
 
-    fn add(&self, finding: ReleaseFinding) {
+    pub(super) fn add(&self, finding: ReleaseFinding) {
         let mut found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
         *found.counts.entry(finding.code).or_default() += 1;
         if self.is_unlimited || found.first.len() < FINDINGS_MAX {

@@ -10,11 +10,19 @@ use attestry_proof::size::{LeafIndex, TreeSize};
 use uuid::Uuid;
 
 use super::finding::ReleaseFault;
+use super::report::ReleaseFinding;
 use crate::follow::Follower;
 
-/// Published words about submissions, as far as they are among the inputs; and the last of each in a log that was followed.
+/// What is known of submissions since a release was judged.
 #[derive(Debug, Default)]
-pub(super) struct Words(HashMap<Uuid, Word>, HashMap<Uuid, crate::follow::Word>);
+pub(super) struct Words {
+    /// Published words, as far as they are among the inputs.
+    published: HashMap<Uuid, Word>,
+    /// The status in force, according to a log that was followed.
+    followed: HashMap<Uuid, crate::follow::Word>,
+    /// What verified statuses demand that a restore lost.
+    lost: HashMap<Uuid, ReleaseFinding>,
+}
 
 #[derive(Debug)]
 struct Word {
@@ -52,7 +60,7 @@ impl Words {
     ) {
         let is_since = |index: u64| index >= release.judged_at;
         for (submission, word) in followed.words().iter().filter(|(_, word)| is_since(word.index)) {
-            self.1.insert(*submission, *word);
+            self.followed.insert(*submission, *word);
             let left_out = word.taken_back(release.purpose, LeafIndex(release.judged_at));
             let came_after = word.is_cleared_before(release.purpose, came_at);
             let disposition = followed.disposition(*submission, release.purpose, release.judged_at);
@@ -64,11 +72,25 @@ impl Words {
             };
             self.merge(*submission, word);
         }
+        for (submission, _) in followed.lost_statuses() {
+            self.followed.extend(followed.status_in_force(submission).map(|it| (submission, it)));
+            if let Some((lost, disposition)) =
+                followed.overriding_status(submission, release.purpose, release.judged_at)
+            {
+                let index = LeafIndex(lost.status.index);
+                let fault = not_current(submission, disposition, lost.status.status, index);
+                let mut finding = ReleaseFinding::from(&fault);
+                finding.reason = format!(
+                    "{fault}; {lost}. Give `purge` your state file; `attestry sync` says what to send to the operator"
+                );
+                self.lost.insert(submission, finding);
+            }
+        }
     }
 
     fn merge(&mut self, submission: Uuid, word: Word) {
         let Word { index, status, disposition, was_taken_back } = word;
-        self.0
+        self.published
             .entry(submission)
             .and_modify(|known| {
                 known.was_taken_back |= was_taken_back;
@@ -81,30 +103,47 @@ impl Words {
     }
 
     /// What stands against using a submission for the purpose, if anything is known to.
-    pub(super) fn against(&self, submission: Uuid) -> Option<ReleaseFault> {
-        use SubmissionStatus::{Erased, Quarantined, Uncleared, Withdrawn};
-        let Word { index, status, disposition, was_taken_back } = *self.0.get(&submission)?;
-        // The code of the finding follows from this status, and has to tell the two dispositions apart.
-        let status = match (disposition, status) {
-            (None, _) => {
-                return was_taken_back.then_some(ReleaseFault::ClearedAnew { submission, index });
-            }
-            (Some(Disposition::Recalled), Erased) => Erased,
-            (Some(Disposition::Recalled), _) => Withdrawn,
-            (Some(Disposition::Suspended), Quarantined) => Quarantined,
-            (Some(Disposition::Suspended), _) => Uncleared,
-        };
-        Some(ReleaseFault::NotCurrent { submission, status, index })
+    pub(super) fn against(&self, submission: Uuid) -> Option<ReleaseFinding> {
+        let published = self.published_fault(submission).as_ref().map(ReleaseFinding::from);
+        let lost = self.lost.get(&submission).cloned();
+        lost.into_iter().chain(published).max_by_key(ReleaseFinding::disposition)
+    }
+
+    fn published_fault(&self, submission: Uuid) -> Option<ReleaseFault> {
+        let Word { index, status, disposition, was_taken_back } =
+            *self.published.get(&submission)?;
+        match disposition {
+            Some(disposition) => Some(not_current(submission, disposition, status, index)),
+            None => was_taken_back.then_some(ReleaseFault::ClearedAnew { submission, index }),
+        }
     }
 
     /// False if a followed log has a status since the release that leaves the purpose out.
     pub(super) fn allows(&self, submission: Uuid, purpose: Purpose) -> bool {
-        self.1.get(&submission).is_none_or(|last| last.allows(Some(purpose)))
+        self.followed.get(&submission).is_none_or(|last| last.allows(Some(purpose)))
     }
 
     /// Whether a member may be missing: its clearance was taken back, even if there is another since,
     /// which may be for other files.
     pub(super) fn was_taken_back(&self, submission: Uuid) -> bool {
-        self.0.get(&submission).is_some_and(|word| word.was_taken_back)
+        self.lost.contains_key(&submission)
+            || self.published.get(&submission).is_some_and(|word| word.was_taken_back)
     }
+}
+
+fn not_current(
+    submission: Uuid,
+    disposition: Disposition,
+    status: SubmissionStatus,
+    index: LeafIndex,
+) -> ReleaseFault {
+    use SubmissionStatus::{Erased, Quarantined, Uncleared, Withdrawn};
+    // The code of the finding follows from this status, and has to tell the two dispositions apart.
+    let status = match (disposition, status) {
+        (Disposition::Recalled, Erased) => Erased,
+        (Disposition::Recalled, _) => Withdrawn,
+        (Disposition::Suspended, Quarantined) => Quarantined,
+        (Disposition::Suspended, _) => Uncleared,
+    };
+    ReleaseFault::NotCurrent { submission, status, index }
 }

@@ -41,8 +41,8 @@ impl Pairs {
         if let Some(mut lists) = self.lists.take() {
             while let Some(next) = self.next_listed(&mut lists, &mut found, &mut is_cut_short) {
                 let Found { member, openings_range, attestations_range, .. } = next;
-                if let Some(fault) = self.words.against(member.submission) {
-                    found.push(ReleaseFinding::from(&fault));
+                if let Some(finding) = self.words.against(member.submission) {
+                    found.push(finding);
                     continue;
                 }
                 entries.push(Entry {

@@ -71,8 +71,8 @@ impl Pairs {
         if places.is_empty() {
             return Ok(places);
         }
-        if let Some(fault) = self.words.against(submission) {
-            tally.fault(fault);
+        if let Some(finding) = self.words.against(submission) {
+            tally.add(finding);
         }
         if let Some(judge) = self.scan(&tally).judge {
             judge.judge(
