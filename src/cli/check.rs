@@ -16,9 +16,12 @@ use attestry_client::Client;
 use attestry_proof::{hash::Hash, litter::Litter, payload::recall::Disposition};
 use attestry_sdk::{
     scan::files::sha256_of,
-    sync::follow::{follow_log, read_state, save_state},
+    sync::{
+        follow::{follow_log, read_state, save_state},
+        keep_evidence,
+    },
 };
-use attestry_terminal::shell_word;
+use attestry_terminal::{shell_word, show_progress};
 use attestry_verify::release::{MEMBERS, Pairs, Place, ReleaseFinding, prove};
 use serde::Serialize;
 use uuid::Uuid;
@@ -115,6 +118,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let hashes = files.iter().map(hash).collect::<Result<Vec<Hash>, _>>()?;
     let releases = releases_in(within)?;
     let temporary = tempfile::tempdir().map_err(Failure::usage)?;
+    let is_kept = state.is_some();
     let state = state.clone().unwrap_or_else(|| temporary.path().join("log.state"));
     if let Some(proof) = proof.as_ref().filter(|it| it.exists()) {
         return Err(unusable(proof, &"it already exists; give --proof a new directory"));
@@ -122,7 +126,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let wanted: HashSet<Hash> = hashes.iter().copied().collect();
     let (trust, size, matches) = block_on(async {
         let client = caller.connect().await?;
-        let (size, mut matches) = (follow(&client, &state).await?, Vec::new());
+        let size = follow(&client, &state, is_kept, output).await?;
+        let mut matches = Vec::new();
         if let Some(proof) = proof {
             fs::create_dir(proof).map_err(|error| unusable(proof, &error))?;
         }
@@ -181,11 +186,19 @@ fn releases_in(directories: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
     Ok(releases)
 }
 
-/// Updates the state file, and returns the size of the log.
-async fn follow(client: &Client, state: &Path) -> Result<u64, Failure> {
+/// Updates the state file, and returns the size of the log. A temporary state file needs no evidence beside it.
+async fn follow(
+    client: &Client,
+    state: &Path,
+    is_kept: bool,
+    output: &Output,
+) -> Result<u64, Failure> {
     let before = read_state(state, client)?;
     let (known, _) = follow_log(client, before).await?;
     save_state(state, &known)?;
+    if is_kept {
+        keep_evidence(client, state, &known, &show_progress(output)).await;
+    }
     Ok(known.size().0)
 }
 

@@ -140,8 +140,12 @@ class Client:
 
         If this version cannot read some entries, it warns and lists them in `["unread"]`. The statuses in the result
         are verified all the same, but `pairs` and `verify_dir` refuse the file until you have updated Attestry.
+
+        If a restore of the service lost a recall or suspension that `state` has, it stays in force. `sync` then warns,
+        and lists it in `["lost"]` with the file to send to the operator.
         """
         result = self._run(lambda member: member.sync(expand(state), purpose))
+        result.setdefault("lost", [])
         if result.setdefault("unread", []):
             first = result["unread"][0]
             message = f"this version cannot read entry {first} of the log, which may recall work; update Attestry"

@@ -94,6 +94,17 @@ class Download(TypedDict):
     """Where this call moved the edited, damaged and extra files that it found in the release."""
 
 
+class LostStatus(TypedDict):
+    """A recall or suspension that you verified, and that a restore of the service then lost."""
+
+    submission: str
+    disposition: Literal["suspended", "recalled"]
+    origin: str
+    entry: int
+    evidence: str | None
+    """The file to send to the operator."""
+
+
 class Sync(TypedDict):
     """What the log says now."""
 
@@ -106,6 +117,8 @@ class Sync(TypedDict):
     witnessed_at: str | None
     unread: list[int]
     """The positions of entries that need a later version of Attestry. They may suspend or recall more."""
+    lost: list[LostStatus]
+    """What the log has lost. It stays in force, and `suspended` and `recalled` include it."""
 
 
 class Purge(TypedDict):

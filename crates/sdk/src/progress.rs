@@ -13,7 +13,7 @@ use attestry_proof::payload::flags::Flag;
 use tokio::sync::Notify;
 use uuid::Uuid;
 
-use crate::{Error, purge::Purged, selection::LeftOut, signing::Logged};
+use crate::{Error, purge::Purged, selection::LeftOut, signing::Logged, sync::LostStatus};
 
 /// Receives the events of workflows, and can cancel them. Clones share both. The default ignores all events.
 #[derive(Clone, Default)]
@@ -151,11 +151,20 @@ pub enum Warning {
     HashesLost(usize),
     /// The rest of this release does not verify after a purge.
     ReleaseDamaged(PathBuf),
+    /// A restore of the service lost these verified recalls and suspensions, which stay in force.
+    StatusesLost(Vec<LostStatus>),
+    /// The signed statement of a recall could not be saved, for this reason.
+    EvidenceNotSaved(String),
+    /// A purge removed the list of tasks, because it would permit what a lost status forbids.
+    TasksRemoved,
 }
 
 impl fmt::Display for Warning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::StatusesLost(lost) => crate::sync::describe_lost(lost, f),
+            Self::EvidenceNotSaved(reason) => write!(f, "the signed statement of a recall was not saved beside the state file, so the next run tries again: {reason}"),
+            Self::TasksRemoved => f.write_str("tasks.jsonl and the other generated documents were removed, because they cannot show a status that the log has lost; export the release again once the operator has repeated it"),
             Self::UnusedExclusion(pattern) => {
                 write!(f, "--exclude {pattern} matches none of the files")
             }

@@ -193,6 +193,15 @@ impl ReleaseFolder {
         let came_at = loss.map_or_else(|| taken_along_at(&self.path), |it| it.restored);
         let mut plan = PurgePlan::default();
         for submission in self.members() {
+            if let Some((lost, disposition)) = known.overriding_status(submission, purpose, from.0)
+            {
+                let among = match disposition {
+                    Disposition::Suspended => &mut plan.suspended,
+                    Disposition::Recalled => &mut plan.recalled,
+                };
+                among.push(Affected { submission, status_entry: LeafIndex(lost.status.index) });
+                continue;
+            }
             let Some(status) = known.words().get(&submission) else { continue };
             let disposition = known.disposition(submission, purpose, from.0);
             if let Some(disposition) = disposition.filter(|_| status.index >= from.0) {
@@ -239,7 +248,10 @@ impl ReleaseFolder {
     fn plan_for_lost_release(&self, known: &Follower, loss: Loss) -> PurgePlan {
         let (mut plan, succession) = (PurgePlan::default(), LeafIndex(loss.restored.0));
         for submission in self.members() {
-            let disposition = known.disposition(submission, self.said.purpose, succession.0);
+            // A suspension in the log preserves the member, even if a recall of it was lost.
+            let purpose = self.said.purpose;
+            let lost = known.overriding_status(submission, purpose, 0).map(|(_, demand)| demand);
+            let disposition = known.logged_disposition(submission, purpose, succession.0).or(lost);
             match known
                 .words()
                 .get(&submission)
@@ -259,6 +271,11 @@ impl ReleaseFolder {
             plan.suspended.sort_by_key(|it| it.submission);
         }
         plan
+    }
+
+    /// Whether a member's disposition rests on a status that a restore lost.
+    pub(super) fn is_overridden(&self, known: &Follower, submission: Uuid) -> bool {
+        known.overriding_status(submission, self.said.purpose, self.said.judged_at).is_some()
     }
 
     /// The release's program and version.

@@ -15,7 +15,11 @@ mod runs;
 mod staging;
 mod strays;
 
-use std::{collections::HashSet, io, path::PathBuf};
+use std::{
+    collections::HashSet,
+    io,
+    path::{Path, PathBuf},
+};
 
 use attestry_client::{Client, failure::Failure};
 use attestry_platform::keys::file::create_private_directory;
@@ -45,6 +49,7 @@ use crate::{
         resume::{PARTIAL_OPENINGS, partial_openings},
     },
     signing::{Logged, SigningOptions},
+    sync::keep_evidence,
     verify::{is_intact, verify_as_writer},
 };
 
@@ -55,6 +60,7 @@ pub use self::{
 
 #[doc(hidden)]
 pub use self::other_runs::remember_run;
+pub(crate) use self::recover::public_statement;
 
 /// Statements fetched at once.
 const REQUESTS_AT_ONCE: usize = 8;
@@ -65,7 +71,8 @@ const REQUESTS_AT_ONCE: usize = 8;
 pub struct Purge {
     /// The downloaded release.
     pub directory: PathBuf,
-    /// The state file of [`crate::sync::sync`], which is updated. Without it, the whole log is read.
+    /// The state file of [`crate::sync::sync`], which is updated. Without it, the whole log is read, and a recall that a
+    /// restore lost is unknown.
     pub state: Option<PathBuf>,
     /// Folders of evaluation runs, from which the content of recalled tasks is removed too.
     pub runs: Vec<PathBuf>,
@@ -152,6 +159,9 @@ async fn delete_and_confirm(
     let staging = Staging::beside(folder.path())?;
     let logged = client.about().await?.size;
     let (known, loss) = history::follow(client, &folder, request.state.as_deref()).await?;
+    if let Some(state) = &request.state {
+        keep_evidence(client, state, &known, progress).await;
+    }
     let is_lost = loss.is_some_and(|it| it.has_release);
     folder.authenticate(client, &known, &writer).await?;
     writer.leave_as_found().map_err(unusable)?;
@@ -164,7 +174,12 @@ async fn delete_and_confirm(
     let replaced = plan.replaced(client, &folder, &known).await?;
     let mut affected =
         [&plan.recalled[..], &plan.suspended, &plan.held, &plan.restated, &replaced].concat();
-    let has_changes = is_lost || !affected.is_empty() || staging.exists();
+    // The documents follow the statements in the directory, which cannot show a lost status of a member that stays.
+    let is_overstated = known
+        .lost_statuses()
+        .any(|(id, _)| folder.has(id) && !plan.recalled.iter().any(|it| it.submission == id));
+    let has_changes = is_lost || is_overstated || !affected.is_empty() || staging.exists();
+    affected.retain(|it| !folder.is_overridden(&known, it.submission));
     // The rest of the release would not verify with a status that this version cannot read.
     affected.retain(|it| !is_lost && !known.unread().contains(&it.status_entry.0));
     let statuses = missing_statuses(client, &folder, &affected).await?;
@@ -179,12 +194,16 @@ async fn delete_and_confirm(
             stage_recalled(&writer, &folder, &staging, lists, &ids(&plan.recalled), progress)?;
         // Without documents, loaders find no task at all, which is better than a recalled one.
         if is_lost
+            || is_overstated
             || publish::write_for(client.format_version(), &writer, &ids(&plan.recalled)).is_err()
         {
             publish::remove(&writer).map_err(unusable)?;
         }
         staged = staging.files();
         strays::separate(&writer, &staging, &staged).map_err(unusable)?;
+    }
+    if is_overstated && !is_lost {
+        progress.warn(&Warning::TasksRemoved);
     }
     if !removed.is_empty() {
         warn_of_copies(&folder, &staging, progress);
@@ -199,7 +218,9 @@ async fn delete_and_confirm(
     writer.leave_as_found().map_err(unusable)?;
     let run_files =
         runs::purge(&request.runs, &recalls(&folder, &known, &ids(&plan.recalled)), progress)?;
-    let intact = !is_lost && verify_remainder(client, &writer, progress)?;
+    // Only the state file explains why a member is gone whose recall was lost.
+    let status = request.state.as_deref().filter(|_| known.lost_statuses().next().is_some());
+    let intact = !is_lost && verify_remainder(client, &writer, status, progress)?;
     let saved = writer.report_saved();
     if !stray_copies.is_empty() {
         progress.warn(&Warning::StrayCopies(stray_copies.clone()));
@@ -284,17 +305,18 @@ async fn delete_and_confirm(
     Ok(purged)
 }
 
-/// Whether a submission is withdrawn or erased.
+/// Whether the log has a submission as withdrawn or erased. If that status is lost, only the service knows of a hold.
 fn is_final(known: &Follower, id: Uuid) -> bool {
     known.words().get(&id).is_some_and(|it| it.status.is_final())
 }
 
 fn recalls(folder: &ReleaseFolder, known: &Follower, recalled: &[Uuid]) -> Recalls {
+    let is_from_all = |id: &Uuid| known.status_in_force(*id).is_some_and(|it| it.status.is_final());
     Recalls {
         is_dry_run: false,
         release: folder.release().0,
         from_release: Recalled(recalled.iter().copied().collect()),
-        from_all: Recalled(recalled.iter().copied().filter(|id| is_final(known, *id)).collect()),
+        from_all: Recalled(recalled.iter().copied().filter(is_from_all).collect()),
     }
 }
 
@@ -310,9 +332,16 @@ fn warn_of_copies(folder: &ReleaseFolder, staging: &Staging, progress: &Progress
 }
 
 /// Whether the rest of the release verifies. If it does, an earlier interruption has left no trace.
-fn verify_remainder(client: &Client, writer: &Writer, progress: &Progress) -> Result<bool, Error> {
+fn verify_remainder(
+    client: &Client,
+    writer: &Writer,
+    status: Option<&Path>,
+    progress: &Progress,
+) -> Result<bool, Error> {
     let directory = writer.directory().to_owned();
-    let verification = Verification::of(vec![directory.clone()], client.pin()?.path().to_owned());
+    let mut verification =
+        Verification::of(vec![directory.clone()], client.pin()?.path().to_owned());
+    verification.status = status.map(Path::to_owned);
     let is_verified = verify_as_writer(&verification, progress).is_ok_and(|it| is_intact(&it));
     progress.check()?;
     if is_verified {

@@ -25,7 +25,7 @@ use crate::{
 const SUMS_BYTES_MAX: u64 = 1 << 30;
 
 /// A logged statement with its public payload and its receipt.
-pub(super) async fn public_statement(
+pub(crate) async fn public_statement(
     client: &Client,
     index: LeafIndex,
 ) -> Result<Vec<u8>, Failure> {

@@ -40,10 +40,16 @@ pub(super) fn save_state_after(
     // Without a lock, as on a full disk, the comparison only leaves a shorter race.
     let _lock = Lock::of_file(path).ok();
     let saved = File::open(path).ok().and_then(|file| Follower::read(file).ok());
-    if saved.is_some_and(|saved| saved.origin() == known.origin() && saved.size() > known.size()) {
-        return Ok(());
-    }
-    persist(fresh, path)
+    let merged = match saved {
+        Some(saved) if saved.origin() == known.origin() => {
+            return if saved.size() > known.size() { Ok(()) } else { persist(fresh, path) };
+        }
+        // Across a succession, the earlier state may have a recall that the later one never saw.
+        Some(saved) if saved.admits(known.origin()) => saved.with_statuses_of(known.clone()),
+        Some(saved) if known.admits(saved.origin()) => known.clone().with_statuses_of(saved),
+        _ => return persist(fresh, path),
+    };
+    replace_file(path, |file| merged.write(file))
 }
 
 /// Replaces a file atomically.
@@ -151,8 +157,7 @@ async fn follow_once(
     let had_unread = !known.unread().is_empty();
     let mut known = read_to(client, known, (&note, &trusted), |_| Ok(())).await?;
     if had_unread || !is_full(&known) || has_recorded_recalls(client) && !known.lists_subjects() {
-        let nothing = Follower::new(known.origin()).continued_in(lineage);
-        known = read_to(client, nothing, (&note, &trusted), |_| Ok(())).await?;
+        known = read_to(client, known.restarted(), (&note, &trusted), |_| Ok(())).await?;
     }
     Ok((known, trusted))
 }

@@ -6,6 +6,7 @@
 mod deferred;
 #[doc(hidden)]
 pub mod follow;
+mod lost;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -29,6 +30,10 @@ use uuid::Uuid;
 use self::follow::{
     empty_state, follow_until, read_state, read_to, save_state_after, trusted_checkpoint,
 };
+pub use self::lost::LostStatus;
+pub(crate) use self::lost::describe as describe_lost;
+#[doc(hidden)]
+pub use self::lost::keep_evidence;
 use crate::{Error, Progress};
 
 /// The result of a sync.
@@ -55,6 +60,9 @@ pub struct Synced {
     /// Public entries that this version cannot read. If there are any, the lists above may be incomplete: update Attestry.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unread: Vec<u64>,
+    /// Verified recalls and suspensions that a restore lost. They stay in force, and the fields above include them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub lost: Vec<LostStatus>,
 }
 
 /// A submission's new status.
@@ -73,7 +81,8 @@ pub struct StatusChange {
 }
 
 /// Reads the new entries into the file `state`, which is created on the first call. The result counts submissions that are
-/// not cleared for `purpose`, or without one, for any purpose.
+/// not cleared for `purpose`, or without one, for any purpose. The signed statement of each recall is saved in a folder
+/// whose name is that of `state` with `.recalls` added.
 ///
 /// # Errors
 /// An unusable state file, or a log that does not extend it. The file is then unchanged.
@@ -104,14 +113,21 @@ pub async fn sync_and_report(
     let deferred = progress
         .cancellable(async { Ok(deferred::deferred_recalls(client, &known).await?) })
         .await?;
+    let lost = progress
+        .cancellable(async { Ok(keep_evidence(client, state, &known, progress).await) })
+        .await?;
     let exact = |id: &Uuid, it: Disposition| {
         if deferred.contains(id) { Disposition::Suspended } else { it }
     };
     let dispositions = |id: &Uuid| {
         BTreeSet::from_iter(dispositions(&known, *id, purpose).into_iter().map(|it| exact(id, it)))
     };
-    let recalls = |id: &Uuid| known.recalls(*id).filter(|_| !deferred.contains(id));
-    let statuses = known.words();
+    let recalls = |id: &Uuid| {
+        if deferred.contains(id) { Vec::new() } else { known.recalls_in_force(*id) }
+    };
+    let statuses = known.statuses_in_force();
+    // The position of a lost status is not one of this log.
+    let is_new = |id: &Uuid| known.words().get(id).map_or(0, |status| status.index) >= from;
     let change = |(id, status): (&Uuid, &Word)| {
         let with_purposes = |disposition| {
             let applies = |purpose: &Purpose| {
@@ -120,14 +136,7 @@ pub async fn sync_and_report(
             (disposition, Purpose::ALL.iter().copied().filter(applies).collect())
         };
         let dispositions = dispositions(id).into_iter().map(with_purposes).collect();
-        (
-            *id,
-            StatusChange {
-                status: *status,
-                dispositions,
-                recalls: recalls(id).map(<[_]>::to_vec).unwrap_or_default(),
-            },
-        )
+        (*id, StatusChange { status: *status, dispositions, recalls: recalls(id) })
     };
     let having = |disposition| {
         statuses.keys().copied().filter(|id| dispositions(id).contains(&disposition)).collect()
@@ -135,22 +144,21 @@ pub async fn sync_and_report(
     let synced = Synced {
         from,
         size: known.size().0,
-        changed: statuses.iter().filter(|(_, status)| status.index >= from).map(change).collect(),
+        changed: statuses.iter().filter(|(id, _)| is_new(id)).map(change).collect(),
         not_usable: statuses.values().filter(|status| !status.allows(purpose)).count(),
         suspended: having(Disposition::Suspended),
         recalled: having(Disposition::Recalled),
         recalled_only_from: statuses
             .keys()
             .filter_map(|id| {
-                let recalls = recalls(id)?
-                    .iter()
-                    .filter(|it| purpose.is_none_or(|asked| asked == it.purpose));
-                Some((*id, Vec::from_iter(recalls.copied())))
-                    .filter(|(_, recalls)| !recalls.is_empty())
+                let mut recalls = recalls(id);
+                recalls.retain(|it| purpose.is_none_or(|asked| asked == it.purpose));
+                (!recalls.is_empty()).then_some((*id, recalls))
             })
             .collect(),
         witnessed_at: witnessed_at(&trusted),
         unread: known.unread().iter().copied().collect(),
+        lost,
     };
     save_state_after(state, &known, || report(&synced))?;
     Ok(synced)
@@ -200,7 +208,7 @@ pub async fn export_log(client: &Client, out: &Path, progress: &Progress) -> Res
 /// The dispositions for copies of a submission, for one purpose or for any. A purpose that is merely not cleared counts as
 /// suspended only if it was requested, if none is cleared, or if the status explicitly recalls nothing, as under a legal hold.
 fn dispositions(known: &Follower, id: Uuid, purpose: Option<Purpose>) -> BTreeSet<Disposition> {
-    let is_usable = known.words().get(&id).is_some_and(|word| word.allows(purpose));
+    let is_usable = known.status_in_force(id).is_some_and(|word| word.allows(purpose));
     let suspends = !is_usable || known.recalls(id).is_some_and(<[_]>::is_empty);
     let purposes = Purpose::ALL.iter().filter(|it| purpose.is_none_or(|asked| asked == **it));
     let found = purposes.flat_map(|purpose| in_releases_for(known, id, *purpose));
