@@ -119,6 +119,65 @@ fn without_the_journal_purge_deletes_lost_work_once_an_officer_has_checked_the_h
 }
 
 #[test]
+fn a_verified_withdrawal_stays_in_force_after_restores_lose_it_and_the_lab_can_prove_it() {
+    let (scene, [withdrawn, kept]) = office();
+    backup(&scene, &[]);
+    scene.run("cara", &["withdraw", &withdrawn, "--yes"]).exits(DONE);
+    let state = scene.at("log.state");
+    let sync = |scene: &Scene| scene.run("lab", &["sync", "--state", &state]).exits(DONE);
+    let recalled = json!([withdrawn]);
+    until("the recall", || (sync(&scene).json()["recalled"] == recalled).then_some(()));
+    let (scene, restored) = after_loss(scene, &["log.guard"], &SECOND);
+
+    // The restore's suspension may stand for a lost hold, so it preserves the files.
+    until("the suspension", || (sync(&scene).json()["suspended"] == json!([kept])).then_some(()));
+    assert_eq!(purge(&scene, "lab", "release", &["--state", &state])["removed"], json!([]));
+    let case = restored["applied"]["cases"][0].as_str().unwrap();
+    step(&scene, case, "rejected", "not-shown", &["--because", "Nothing was held."]);
+    step(&scene, case, "closed", "parties-told", &[]);
+    let fresh = ["sync", "--state", &scene.at("fresh.state")];
+    until("the clearances", || (scene.run("lab", &fresh).json()["not_usable"] == 0).then_some(()));
+
+    let synced = sync(&scene).says("stay in force").says("attestry verify").json();
+    assert_eq!((&synced["recalled"], &synced["not_usable"]), (&recalled, &json!(1)), "{synced}");
+    let evidence = synced["lost"][0]["evidence"].as_str().unwrap();
+    let trust = scene.at("lab.pem.log");
+    let proven = attestry(&["--json", "verify", evidence, "--trust", &trust]).exits(DONE);
+    assert!(proven.stdout.contains(&withdrawn), "{}", proven.stdout);
+    let release = scene.at("release");
+    let verify = ["verify", &release, "--trust", &trust, "--status", &state];
+    let report = attestry(&verify).exits(REFUSED).stdout;
+    assert!(report.contains("a restore lost the recall"), "{report}");
+    let file = format!("{release}/submissions/{withdrawn}/deliverable/work/large.bin");
+    let check = ["check", &file, "--in", &release, "--state", &state];
+    assert_eq!(scene.run("lab", &check).exits(REFUSED).json()["files"][0]["status"], "recalled");
+    let purged = purge(&scene, "lab", "release", &["--state", &state]);
+    assert_eq!((&purged["removed"], &purged["intact"]), (&recalled, &json!(true)), "{purged}");
+    assert!(has(&scene, "release", &kept));
+
+    let third = ["--successor", "log.example/third", "--yes"];
+    let (scene, _) = after_loss(scene, &[], &third);
+    let again = sync(&scene).json();
+    assert_eq!((&again["recalled"], &again["lost"][0]), (&recalled, &synced["lost"][0]), "{again}");
+}
+
+#[test]
+fn a_withdrawal_that_the_journal_repeats_leaves_a_state_that_earlier_versions_read() {
+    let (scene, [withdrawn, _]) = office();
+    backup(&scene, &[]);
+    scene.run("cara", &["withdraw", &withdrawn, "--yes"]).exits(DONE);
+    let state = scene.at("log.state");
+    let is_logged = |scene: &Scene| {
+        let synced = scene.run("lab", &["sync", "--state", &state]).exits(DONE).json();
+        (synced["recalled"] == json!([withdrawn]) && synced["lost"].is_null()).then_some(())
+    };
+    until("the recall", || is_logged(&scene));
+    let (scene, _) = after_loss(scene, &[], &SECOND);
+    until("the repeated recall", || is_logged(&scene));
+    assert!(!fs::read_to_string(&state).unwrap().contains("\"lost\""));
+}
+
+#[test]
 fn bans_and_claims_on_lost_work_survive_and_officers_ask_the_recipients_of_erased_work_again() {
     let (scene, [_, released]) = office();
     backup(&scene, &[]);
