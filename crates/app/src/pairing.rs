@@ -80,7 +80,11 @@ impl Locations {
 
 /// A prefix's owner marker: its role and the log's note key thumbprint.
 pub(super) fn owner(role: &str, signers: &LogSigners) -> String {
-    format!("attestry {role} {}", signers.note.public_key().thumbprint())
+    owner_with(role, &signers.note.public_key())
+}
+
+pub(super) fn owner_with(role: &str, note: &attestry_proof::key::PublicKey) -> String {
+    format!("attestry {role} {}", note.thumbprint())
 }
 
 /// The owner of a prefix while a migration fills it.

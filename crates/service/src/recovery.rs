@@ -6,6 +6,7 @@ mod access;
 mod bans;
 mod erasing;
 mod journal;
+mod keys;
 mod organizations;
 mod outcome;
 mod quarantines;
@@ -26,6 +27,8 @@ use attestry_store::{full::FullLedger, identity::sessions::SessionMethod, ledger
 use chrono::{DateTime, Utc};
 
 use self::journal::Sorted;
+#[doc(hidden)]
+pub use self::keys::KeyStatus;
 pub(crate) use self::outcome::Doubtful;
 pub use self::{journal::Safeguards, outcome::Recovered};
 use crate::{
@@ -97,7 +100,9 @@ impl Service {
         let leaf: Hash = self.kernel.entry(LeafIndex(succession.size)).await?.leaf_hash;
         Box::pin(crate::upgrade::convert(&self.kernel.ledger, &self.kernel.vault)).await?;
         self.use_restored_policies().await?;
-        let needed = Feature::Succession.since();
+        let has_new_keys = succession.new_keys().is_some();
+        let needed =
+            if has_new_keys { Feature::NewKeys.since() } else { Feature::Succession.since() };
         recovered.raised_format = Box::pin(self.kernel.raise_format(needed)).await?.map(|_| needed);
         end_unlogged_access(&self.kernel.ledger, self.kernel.now()).await?;
         self.legal.complete_erasure_journal().await?;
@@ -105,7 +110,7 @@ impl Service {
             Doubtful { everything: !succession.journal_complete, ..Doubtful::default() };
         // Name every field here, so that a new kind of record does not compile until a step replays it.
         let Sorted {
-            starts: _,
+            starts,
             restores: _,
             statements,
             quarantines,
@@ -120,9 +125,18 @@ impl Service {
         let quarantines = quarantines::last_by_case(&quarantines);
         let restored = LeafIndex(succession.size);
         Box::pin(self.replay_organizations(&organizations)).await?;
+        let note = self.kernel.log.signers().note.public_key();
+        let lost_keys = keys::lost_keys(&starts, self.kernel.log.lineage(), note);
         for statement in statements {
-            self.replay_statement(statement, &released, restored, &mut recovered, &mut doubtful)
-                .await?;
+            self.replay_statement(
+                statement,
+                &released,
+                &lost_keys,
+                restored,
+                &mut recovered,
+                &mut doubtful,
+            )
+            .await?;
         }
         self.replay_quarantines(&quarantines, &mut doubtful).await?;
         Box::pin(self.replay_access_changes(&access_changes, &mut recovered)).await?;

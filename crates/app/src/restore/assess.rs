@@ -5,6 +5,7 @@ use attestry_log::{guard::Guard, journal::require_orders, lineage};
 use attestry_platform::keys::LogSigners;
 use attestry_proof::{
     format::{Feature, FormatVersion},
+    key::{PublicKey, Thumbprint},
     log::note::{KeyKind, VerifierKey},
     payload::{
         fields::Digest,
@@ -24,6 +25,12 @@ use super::{Request, guard_failure};
 const PAGE: u32 = 10_000;
 /// The limit for a statement's audience.
 const ORIGIN_BYTES_MAX: usize = 255;
+
+const RETIRED_KEYS: &str = "nothing was restored: the log got new signing keys after this data was saved, and a thief \
+    may have the old ones. Restore a newer backup. If there is none, replace the keys again: add --successor ORIGIN \
+    --new-keys --yes";
+const NEWER_KEYS: &str = "nothing was changed: the database is from before the log got the signing keys that are in \
+    keys/. Recover it to a later time, or restore a backup with --from and --keys-from";
 
 /// A ledger's state relative to the guard.
 enum Standing {
@@ -45,6 +52,11 @@ pub(super) fn read_safeguards(guard: Option<&dyn Guard>) -> Result<Safeguards, F
     Ok(read.unwrap_or_default())
 }
 
+/// The checkpoint keys that the log had after those of `signers`. If the journal cannot be read, [`plan`] says so.
+pub(super) fn later_keys(guard: Option<&dyn Guard>, signers: &LogSigners) -> Vec<PublicKey> {
+    read_safeguards(guard).unwrap_or_default().checkpoint_keys_after(signers.note.public_key())
+}
+
 /// The succession, not yet signed, that the log needs and the operator has confirmed; `None` if it needs none.
 pub(super) async fn plan(
     request: &Request<'_>,
@@ -56,13 +68,6 @@ pub(super) async fn plan(
     let head = ledger.head().await.map_err(Failure::service)?;
     let head = head.ok_or_else(|| Failure::refused("the ledger has no entries"))?;
     let version = full.formats().format_version().await.map_err(Failure::service)?;
-    if request.wants_new_keys {
-        version.require(Feature::NewKeys).map_err(|error| {
-            Failure::refused(format!(
-                "{error}. If you are restoring a backup, finish that without --new-keys first"
-            ))
-        })?;
-    }
     let lineage = lineage::read(ledger).await.map_err(Failure::refused)?;
     let (origin, safeguards) = (lineage.current(first), read_safeguards(guard)?);
     let genesis = ledger.entries(LeafIndex(0), 1).await.map_err(Failure::service)?;
@@ -70,6 +75,25 @@ pub(super) async fn plan(
         return Err(Failure::refused(
             "the guard belongs to another log than the restored data; check --from and --guard",
         ));
+    }
+    let keys = safeguards.key_status(ledger, &lineage, signers).await.map_err(Failure::refused)?;
+    if keys.are_retired {
+        let first_key = genesis.first().map(|entry| Thumbprint(entry.issuer));
+        let last_key = lineage.new_keys().next_back().map(|it| it.service[1].thumbprint());
+        if last_key.or(first_key) != Some(signers.service.public_key().thumbprint()) {
+            return Err(Failure::refused(NEWER_KEYS));
+        }
+        if !request.wants_new_keys {
+            return Err(Failure::refused(RETIRED_KEYS));
+        }
+    }
+    // A log that has had new keys has had their format version, so its clients know that.
+    if request.wants_new_keys && !keys.are_retired {
+        version.require(Feature::NewKeys).map_err(|error| {
+            Failure::refused(format!(
+                "{error}. If you are restoring a backup, finish that without --new-keys first"
+            ))
+        })?;
     }
     let is_known =
         |name: &str| name == first || lineage.keys().iter().any(|key| key.name() == name);
@@ -105,7 +129,10 @@ pub(super) async fn plan(
             root: Digest(last.root),
         }),
         abandoned,
-        journal_complete: last.is_some() && has_orders && reaches_back,
+        journal_complete: last.is_some()
+            && has_orders
+            && reaches_back
+            && !keys.has_unverifiable_entries,
         signature: String::new(),
     };
     let Some(successor) = request.successor else { return Err(ask(&succession, version)) };

@@ -14,7 +14,7 @@ use attestry_store::{
 
 use super::{
     OVERRULE, Request,
-    assess::plan,
+    assess::{later_keys, plan},
     find_guard,
     progress::{self, Progress},
     source::{BACKUP_KEK, Backup},
@@ -118,7 +118,11 @@ async fn verify(
 ) -> Result<Verified, Failure> {
     let storage = request.storage;
     let backup = Backup::fetch(storage, backends, source).await?;
-    let has_vault = stores::require_own_buckets(backends, &backup.signers).await?;
+    let later = || {
+        let guard = find_guard(storage, backends, &backup.first_origin).ok().flatten();
+        later_keys(guard.as_deref(), &backup.signers)
+    };
+    let has_vault = stores::require_own_buckets(backends, &backup.signers, later).await?;
     let guard = find_guard(storage, backends, &backup.first_origin)?;
     stores::require_idle(storage, backends).await?;
     let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await.map_err(Failure::refused)?);

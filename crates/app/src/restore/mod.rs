@@ -122,7 +122,7 @@ async fn in_place(
     let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::usage)?;
     // New keys may have been installed before the buckets were transferred to them.
     if found.as_ref().is_none_or(|it| it.successor.is_none()) {
-        stores::require_own_buckets(&backends, &signers).await?;
+        stores::require_own_buckets(&backends, &signers, Vec::new).await?;
     }
     stores::require_idle(storage, &backends).await?;
     if let Some(progress) = found {

@@ -3,6 +3,7 @@
 
 use attestry_client::failure::Failure;
 use attestry_platform::keys::LogSigners;
+use attestry_proof::key::PublicKey;
 use attestry_remote::{Bucket, Ownership, RemoteError};
 use futures_util::future::try_join_all;
 
@@ -51,16 +52,21 @@ impl Store {
 }
 
 /// Refuses buckets that hold anything but this log's data. Returns whether the vault's bucket holds that already.
+/// `later_keys` gives the keys that replaced those of `signers`, which a bucket then names as its owner.
 pub(super) async fn require_own_buckets(
     backends: &Backends,
     signers: &LogSigners,
+    later_keys: impl Fn() -> Vec<PublicKey>,
 ) -> Result<bool, Failure> {
     let mut has_vault = false;
     for (role, bucket) in [("vault", &backends.vault), ("guard", &backends.guard)] {
         let Some(bucket) = bucket else { continue };
         match bucket.ownership().await.map_err(Failure::service)? {
             Ownership::Vacant => {}
-            Ownership::Owned(owner) if owner == pairing::owner(role, signers) => {
+            Ownership::Owned(owner)
+                if owner == pairing::owner(role, signers)
+                    || later_keys().iter().any(|key| owner == pairing::owner_with(role, key)) =>
+            {
                 has_vault |= role == "vault";
             }
             _ => {

@@ -283,10 +283,13 @@ impl Kernel {
         let head = self.log.head();
         let marked = async {
             let first = Digest(self.entry(LeafIndex(0)).await?.leaf_hash);
+            let mut key_changes = self.log.lineage().successions().to_vec();
+            key_changes.retain(|it| it.new_keys().is_some());
             let mark = Safeguard::Started(record::Started {
                 first,
                 size: head.size.0,
                 root: Digest(head.root),
+                key_changes,
             });
             Safeguard::append_to(self.log.journal(), &[mark])?;
             if !self.log.journal().keeps_safeguards()? {

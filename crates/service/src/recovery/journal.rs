@@ -82,13 +82,13 @@ impl Safeguards {
     /// Whether it belongs to another log than the one whose entry 0 has this leaf hash.
     #[must_use]
     pub fn is_foreign(&self, own: Hash) -> bool {
-        Sorted::new(&self.records).starts.iter().any(|start| start.first.0 != own)
+        self.all().starts.iter().any(|start| start.first.0 != own)
     }
 
     /// The origins that earlier restores began, oldest first.
     #[must_use]
     pub fn successors(&self) -> Vec<String> {
-        let restores = Sorted::new(&self.records).restores;
+        let restores = self.all().restores;
         let mut origins = Vec::from_iter(restores.iter().map(|(_, it)| it.origin.clone()));
         origins.dedup();
         origins
@@ -100,8 +100,7 @@ impl Safeguards {
     /// # Errors
     /// A failing store.
     pub async fn reaches_back_to(&self, ledger: &dyn Ledger) -> Result<bool, StoreError> {
-        let starts = Sorted::new(&self.records[self.complete_from..]).starts;
-        for start in starts {
+        for start in self.since_gap().starts {
             if had_head(ledger, start.size, start.root.0).await? {
                 return Ok(true);
             }
@@ -109,12 +108,21 @@ impl Safeguards {
         Ok(false)
     }
 
+    pub(super) fn all(&self) -> Sorted<'_> {
+        Sorted::new(&self.records)
+    }
+
+    /// The records after the last gap.
+    pub(super) fn since_gap(&self) -> Sorted<'_> {
+        Sorted::new(&self.records[self.complete_from..])
+    }
+
     /// The records after the last restore that the ledger contains.
     pub(super) async fn since_restore(
         &self,
         ledger: &dyn Ledger,
     ) -> Result<Sorted<'_>, StoreError> {
-        let all = Sorted::new(&self.records);
+        let all = self.all();
         for &(index, restore) in all.restores.iter().rev() {
             if had_head(ledger, restore.size, restore.root.0).await? {
                 return Ok(Sorted::new(&self.records[index + 1..]));

@@ -1,4 +1,5 @@
-//! Logs lost statements again, byte for byte, so each still bears its own signer's signature.
+//! Logs lost statements again, byte for byte, so each still bears its own signer's signature. Only those of a lost
+//! service key are signed again.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -25,6 +26,7 @@ use attestry_vault::open_payload;
 use uuid::Uuid;
 
 use super::{
+    keys::LostKeys,
     outcome::{Doubtful, Recovered},
     releases::Journaled,
 };
@@ -59,6 +61,7 @@ impl Service {
         &self,
         record: &Statement,
         released: &BTreeMap<Uuid, Journaled<'_>>,
+        lost_keys: &[LostKeys],
         restored: LeafIndex,
         recovered: &mut Recovered,
         doubtful: &mut Doubtful,
@@ -93,13 +96,28 @@ impl Service {
         let signer =
             if_allowed(kernel.key(header.issuer).await)?.filter(|key| key.revoked.is_none());
         // The guard's storage is not trusted to enroll keys or to speak for members.
-        match (&signer, under) {
-            _ if under.is_none() || matches!(payload, Payload::Access(_)) => {
-                let present = || kernel.log.signers().service.public_key();
-                statement.verify(&kernel.log.service_key(header.issuer).unwrap_or_else(present))?;
+        let mut signed_again = None;
+        if under.is_some() && !matches!(payload, Payload::Access(_)) {
+            if let Some(signer) = &signer {
+                statement.verify(&signer.key)?;
             }
-            (Some(signer), _) => statement.verify(&signer.key)?,
-            _ => {}
+        } else if let Some(key) = kernel.log.service_key(header.issuer) {
+            statement.verify(&key)?;
+        } else {
+            match lost_keys.iter().find(|it| it.service.thumbprint() == header.issuer) {
+                Some(keys) => statement.verify(&keys.service)?,
+                // Only the service can have encrypted the record of a download.
+                None if under.is_some() => {}
+                None => {
+                    doubtful.everything = true;
+                    return Ok(());
+                }
+            }
+            let again = self.sign_again(&statement)?;
+            if kernel.ledger.find_statement(header.issued_at, again.leaf_hash()).await?.is_some() {
+                return Ok(());
+            }
+            signed_again = Some(again);
         }
         let mut events = 0;
         let (judged, count) = match (&payload, header.subject) {
@@ -176,12 +194,13 @@ impl Service {
                 StoredPayload::Sealed { under: Some(under), body }
             }
         };
+        let entry = signed_again.as_ref().unwrap_or(&statement);
         let candidate = Candidate {
-            entry: statement.entry_bytes(),
-            leaf_hash,
+            entry: entry.entry_bytes(),
+            leaf_hash: entry.leaf_hash(),
             issued_at: header.issued_at,
-            subject: header.subject,
-            issuer: header.issuer,
+            subject: entry.header().subject,
+            issuer: entry.header().issuer,
             content_type: header.content_type.as_str(),
             payload_digest: digest,
             payload: stored,

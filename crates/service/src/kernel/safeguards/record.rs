@@ -3,7 +3,10 @@
 use attestry_log::journal::{GAP, Journal, JournalError};
 use attestry_proof::{
     cose::SignedStatement,
-    payload::fields::{Digest, KeyId, MatterId, SubmissionId},
+    payload::{
+        fields::{Digest, KeyId, MatterId, SubmissionId},
+        succession::Succession,
+    },
     record::AccessChange,
 };
 use base64::{Engine as _, engine::general_purpose::STANDARD};
@@ -35,6 +38,10 @@ pub(crate) struct Started {
     pub first: Digest,
     pub size: u64,
     pub root: Digest,
+    /// The log's successions with new keys, oldest first. Every start repeats them, so a journal also learns of those
+    /// that an earlier release logged.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub key_changes: Vec<Succession>,
 }
 
 /// An entry and its payload, in base64. The payload is encrypted under the key of `under`, or is public.
