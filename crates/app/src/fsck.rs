@@ -8,6 +8,7 @@ use std::{
 use attestry_log::{
     fsck::{Findings, extent},
     guard::{DirectoryLock, Guard, GuardError},
+    journal::{GAP, Journal},
 };
 use attestry_platform::{
     entropy::OsEntropy,
@@ -199,6 +200,9 @@ async fn run(scope: Scope<'_>, stores: Stores<'_>, report: &mut Report) -> Resul
         let records = guard.journal().records();
         records.map_err(|error| report.findings.report(place, error)).ok()
     });
+    if let Some(guard) = &guard {
+        check_safeguards(guard.journal(), &mut report.findings);
+    }
     let subject = Subject {
         ledger,
         keyring: stores.keyring,
@@ -214,6 +218,24 @@ async fn run(scope: Scope<'_>, stores: Stores<'_>, report: &mut Report) -> Resul
         Err(error) => report.findings.report(Place::whole("ledger.db"), error),
     }
     Ok(())
+}
+
+/// A gap is a finding until a start of the service has recorded it. From then on, a new backup is all that helps.
+fn check_safeguards(journal: &dyn Journal, findings: &mut Findings) {
+    let place = Place::whole("guard");
+    match journal.safeguards() {
+        Err(error) => findings.report(place, error),
+        Ok(records) if records.last().is_some_and(|record| record == GAP) => findings.report(
+            place,
+            "a journal is cut off, missing or an older copy, so a restore would suspend all work. Put the current \
+             journal back. If you have none, start the service and take a new backup",
+        ),
+        Ok(records) if records.iter().any(|record| record == GAP) => findings.note(
+            place,
+            "a journal once lost records, so restoring a backup from before then would suspend all work",
+        ),
+        Ok(_) => {}
+    }
 }
 
 /// Whether SQLite reports the file as corrupt, as opposed to inaccessible.

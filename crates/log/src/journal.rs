@@ -234,6 +234,7 @@ impl FileJournal {
         let mut is_truncated = self.is_truncated();
         if *is_truncated {
             self.safeguards.append(&[GAP.to_vec()])?;
+            report_gap(&self.path);
             self.end_file.clear();
             *is_truncated = false;
         }
@@ -405,6 +406,14 @@ impl Journal for FileJournal {
     fn keeps_safeguards(&self) -> Result<bool, JournalError> {
         Ok(true)
     }
+}
+
+/// The database has what the journal lost, so the service goes on: only a restore of an earlier backup is affected.
+fn report_gap(path: &Path) {
+    tracing::error!(
+        path = %path.display(),
+        "this journal has lost records, so restoring any existing backup would suspend all work; take a new backup now"
+    );
 }
 
 /// Whether nothing but zeros follows, from the record that begins `at` or from a sector inside it on.

@@ -9,7 +9,7 @@ use std::{
 
 use attestry_proof::hash::{HASH_BYTES, Hash};
 
-use super::{GAP, JournalError, end::EndFile};
+use super::{GAP, JournalError, end::EndFile, report_gap};
 
 const LENGTH_BYTES: usize = 4;
 
@@ -76,6 +76,9 @@ impl SafeguardFile {
         let records = gap.into_iter().chain(records.iter().map(Vec::as_slice));
         let bytes: Vec<u8> = records.flat_map(encode).collect();
         self.write(end.whole, &bytes).map_err(|source| self.io(source))?;
+        if end.is_truncated {
+            report_gap(&self.path);
+        }
         let whole = end.whole + bytes.len() as u64;
         self.end_file.record(whole, &bytes);
         *known = Some(End { whole, is_truncated: false });
