@@ -9,6 +9,7 @@ use attestry_proof::{
         tile::{TileSet, consistency_tiles, inclusion_tiles},
         tree::verify_consistency,
     },
+    payload::succession::{Lineage, Succession},
     size::{LeafIndex, TreeSize},
 };
 use attestry_sdk::sync::follow::{CHECKPOINT_RETRIES, CHECKPOINT_RETRY_DELAY, replace_file};
@@ -28,7 +29,16 @@ pub(super) async fn contradiction(
         return Ok(None);
     };
     let earlier = signed_by_log(policy, saved.as_bytes()).map_err(|error| {
-        Failure::usage(format!("the state file is not about this log: {error}"))
+        // The new policy lacks the keys of a successor that a restore lost.
+        let origin = saved.lines().next().unwrap_or_default();
+        let mut successions = policy.lineage().successions().iter();
+        match successions.rfind(|it| it.abandoned.iter().any(|name| name == origin)) {
+            Some(succession) => Failure::refused(format!(
+                "the state file was signed by keys that the log has lost. {} Keep the state file, and start with a new one",
+                explain(succession, origin, known.size().0)
+            )),
+            None => Failure::usage(format!("the state file is not about this log: {error}")),
+        }
     })?;
     let mut looks = 0;
     loop {
@@ -59,6 +69,36 @@ pub(super) async fn contradiction(
         looks += 1;
         tokio::time::sleep(CHECKPOINT_RETRY_DELAY).await;
     }
+}
+
+/// The succession in which the log admits this rollback, if there is one.
+pub(super) fn admission<'a>(lineage: &'a Lineage, shown: &Shown) -> Option<&'a Succession> {
+    let admits = |it: &&Succession| {
+        shown.conflict == Contradiction::Rollback
+            && it.size < shown.earlier
+            && it.replaced().any(|origin| origin == shown.origin)
+    };
+    lineage.successions().iter().rfind(admits)
+}
+
+/// What a succession means for a monitor that had verified `seen` entries of `origin`.
+pub(super) fn explain(succession: &Succession, origin: &str, seen: u64) -> String {
+    let last = succession.last_head.as_ref();
+    let understated = if last.is_some_and(|last| last.origin == origin && last.size < seen) {
+        " It admits fewer entries than this monitor has verified, so ask the operator why."
+    } else {
+        ""
+    };
+    let journal = if succession.journal_complete {
+        "says that the withdrawals, legal holds, revocations and erasures among them were kept in a journal"
+    } else {
+        "says that withdrawals, legal holds, revocations and erasures may be lost with them"
+    };
+    format!(
+        "The operator has declared a restore in a signed succession: {succession}. This monitor had verified {} of \
+         the lost entries. The succession {journal}.{understated}",
+        seen.saturating_sub(succession.size)
+    )
 }
 
 /// The root that the tree of size `new` has at size `old`, and the proof of that, from the log's tiles. An outage is

@@ -117,13 +117,18 @@ async fn check(
     let mut state = State::read(path, client)?;
     if let Some((conflict, shown)) = history::contradiction(client, &state.follower).await? {
         let evidence = history::write_evidence(path, &conflict)?;
-        output.caution(&shown);
+        let succession = history::admission(policy.lineage(), &shown);
+        let detail = succession.map_or_else(
+            || shown.to_string(),
+            |it| history::explain(it, &shown.origin, shown.earlier),
+        );
+        output.caution(&detail);
         output.line(format_args!(
             "  Keep the evidence. Anyone can check it offline: attestry verify {} --trust FILE\n  The state file is \
              unchanged; to accept the log as it is now, start with a new one.",
             evidence.display()
         ));
-        output.json(&serde_json::json!({ "ok": false, "conflict": shown.conflict, "detail": shown.to_string(), "evidence": evidence }));
+        output.json(&serde_json::json!({ "ok": false, "conflict": shown.conflict, "detail": detail, "evidence": evidence, "succession": succession }));
         return Ok(Outcome::Stopped);
     }
     state.follower = state.follower.continued_in(policy.lineage());
