@@ -183,6 +183,7 @@ fn show(applied: &Recovered, output: &Output) {
         ("reinstated keys", applied.reinstated_keys),
         ("sign-in requirements", applied.sign_in_requirements),
         ("erasures", applied.erasures),
+        ("lifted bans", applied.lifted_bans),
     ] {
         output.row(name, count, 0);
     }

@@ -147,6 +147,9 @@ impl Service {
         recovered.erasures = self.legal.order_lost_erasures(leaf, &released_files).await?;
         self.erase_due().await?;
         self.replay_journal().await?;
+        // A gap may hide that a file was banned again.
+        recovered.lifted_bans =
+            Box::pin(self.replay_lifts(&safeguards.since_gap().ban_changes)).await?;
         self.legal.suspend((succession, leaf), &doubtful, &mut recovered).await?;
         recovered.follow_up = Box::pin(self.legal.follow_up_erasures(restored, leaf))
             .await?

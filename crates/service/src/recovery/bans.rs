@@ -1,15 +1,22 @@
-//! Bans files again whose erasure or quarantine a restore lost together with the files.
+//! Bans files again whose erasure or quarantine a restore lost together with the files, and lifts bans again.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use attestry_proof::{hash::Hash, size::LeafIndex};
+use attestry_proof::{
+    hash::Hash,
+    payload::{fields::Digest, flags::Flag},
+    size::LeafIndex,
+};
 use attestry_store::clearance::duplicates::TextBan;
 use uuid::Uuid;
 
 use super::{outcome::Doubtful, quarantines::LastQuarantine};
 use crate::{
     Service, ServiceError,
-    kernel::safeguards::record::{Banned, Lifted},
+    kernel::safeguards::{
+        Safeguard,
+        record::{Banned, Lifted},
+    },
 };
 
 /// Both kinds share one list, because lifting a ban cancels only the bans before it.
@@ -74,5 +81,49 @@ impl Service {
             store.ban_texts(&Vec::from_iter(texts)).await?;
         }
         Ok(())
+    }
+
+    /// Lifts the bans whose last change lifted them, with the flags on exact copies, and returns their number. Call it
+    /// after repeating the erasures, which ban their files again.
+    pub(super) async fn replay_lifts(
+        &self,
+        changes: &[BanChange<'_>],
+    ) -> Result<u64, ServiceError> {
+        let mut lifted = BTreeSet::<Hash>::new();
+        let mut sources = BTreeMap::<Hash, BTreeSet<Uuid>>::new();
+        for change in changes {
+            match *change {
+                BanChange::Banned(ban) => {
+                    for file in &ban.files {
+                        lifted.remove(&file.0);
+                        sources.entry(file.0).or_default().insert(ban.submission.0);
+                    }
+                }
+                BanChange::Lifted(Lifted { file }) => {
+                    lifted.insert(file.0);
+                }
+            }
+        }
+        let store = self.kernel.ledger.duplicates();
+        let bans = store.bans(&Vec::from_iter(lifted)).await?;
+        for ban in &bans {
+            let mut copies = Vec::new();
+            for source in sources.remove(&ban.fingerprint).unwrap_or_default() {
+                for flagged in self.intake.flagged_for(source).await? {
+                    if flagged.flag == Flag::ErasedContent
+                        && self.intake.file_fingerprints(&[flagged.sha256]).await?
+                            == [ban.fingerprint]
+                    {
+                        copies.push(flagged);
+                    }
+                }
+            }
+            self.intake.unflag(copies).await?;
+            // A repeated erasure has journaled the ban again.
+            let record = Safeguard::Lifted(Lifted { file: Digest(ban.fingerprint) });
+            Safeguard::append_to(self.kernel.log.journal(), &[record])?;
+            store.lift(ban.fingerprint, &[]).await?;
+        }
+        Ok(bans.len() as u64)
     }
 }

@@ -41,6 +41,9 @@ pub struct Recovered {
     /// Programs whose requirement of a recent sign-in was set, changed or removed.
     #[serde(skip_serializing_if = "is_zero")]
     pub sign_in_requirements: u64,
+    /// Bans that were lifted.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub lifted_bans: u64,
     /// Erasure orders.
     pub erasures: u64,
     /// Submissions that are suspended until a legal officer releases them.
