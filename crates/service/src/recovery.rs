@@ -12,6 +12,7 @@ mod outcome;
 mod quarantines;
 mod releases;
 mod statements;
+mod unlogged;
 
 use std::sync::Arc;
 
@@ -27,10 +28,10 @@ use attestry_store::{full::FullLedger, identity::sessions::SessionMethod, ledger
 use chrono::{DateTime, Utc};
 
 use self::journal::Sorted;
-#[doc(hidden)]
-pub use self::keys::KeyStatus;
 pub(crate) use self::outcome::Doubtful;
 pub use self::{journal::Safeguards, outcome::Recovered};
+#[doc(hidden)]
+pub use self::{keys::KeyStatus, unlogged::end_open_requests};
 use crate::{
     Service, ServiceError,
     kernel::{
@@ -120,7 +121,9 @@ impl Service {
             erasing,
             organizations,
             access_changes,
+            settings,
         } = safeguards.since_restore(&*self.kernel.ledger).await?;
+        unlogged::replay_settings(&self.kernel.ledger, &settings).await?;
         let released = releases::journaled(&releases);
         let quarantines = quarantines::last_by_case(&quarantines);
         let restored = LeafIndex(succession.size);

@@ -16,7 +16,10 @@ use attestry_platform::{
 };
 use attestry_service::{
     Service,
-    recovery::{Recovered, end_unlogged_access, succession_entry, succession_entry_with_new_keys},
+    recovery::{
+        Recovered, end_open_requests, end_unlogged_access, succession_entry,
+        succession_entry_with_new_keys,
+    },
 };
 use attestry_store::{
     full::FullLedger,
@@ -86,6 +89,9 @@ pub(super) async fn run(
     let replaced = guard.as_ref().map(|guard| guard.read()).transpose();
     let replaced = replaced.map_err(guard_failure)?.flatten();
     let ended_guard = replaced.map(|_| Store::Guard);
+    if backup.is_some() {
+        end_open_requests(&ledger, SystemClock.now().timestamp()).await.map_err(unfinished)?;
+    }
     if progress.successor.as_deref() == Some(current) {
         if request.successor.is_some_and(|asked| asked != current) {
             return Err(Failure::usage(format!(
@@ -100,6 +106,7 @@ pub(super) async fn run(
                 let now = SystemClock.now().timestamp();
                 end_unlogged_access(&ledger, now).await.map_err(unfinished)?;
             }
+            read_safeguards(guard.as_deref())?.keep_settings(&ledger).await.map_err(unfinished)?;
             let (origin, entries) = (current.to_owned(), head(&*ledger).await?.size.0);
             return Ok(Restored {
                 backup,

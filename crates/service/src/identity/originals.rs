@@ -9,6 +9,7 @@ use crate::{
     kernel::{
         authorize::{Action, Thing},
         refusal::Refusal,
+        safeguards::record::Rule,
     },
 };
 
@@ -74,6 +75,8 @@ impl IdentityService {
         allowed: bool,
     ) -> Result<(), ServiceError> {
         self.may_set_originals(caller, program)?;
+        self.require_program(program).await?;
+        self.kernel.journal_setting(program, Rule::OriginalsForbidden, !allowed)?;
         if !self.kernel.ledger.people().set_allows_originals(program, allowed).await? {
             return Err(ServiceError::NotFound { what: "program", id: program.to_owned() });
         }

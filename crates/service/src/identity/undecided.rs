@@ -4,7 +4,7 @@
 use attestry_store::ledger::KeyRecord;
 
 use super::IdentityService;
-use crate::{ServiceError, boxed};
+use crate::{ServiceError, boxed, kernel::safeguards::record::Rule};
 
 impl IdentityService {
     /// # Errors
@@ -29,6 +29,8 @@ impl IdentityService {
         required: bool,
     ) -> Result<(), ServiceError> {
         self.may_set_originals(caller, program)?;
+        self.require_program(program).await?;
+        self.kernel.journal_setting(program, Rule::DecisionsRequired, required)?;
         if !self.kernel.ledger.file_notes().set_requires_decisions(program, required).await? {
             return Err(ServiceError::NotFound { what: "program", id: program.to_owned() });
         }

@@ -101,6 +101,17 @@ impl Kernel {
         Ok(Some(record))
     }
 
+    /// Call it before the setting changes.
+    pub(crate) fn journal_setting(
+        &self,
+        program: &str,
+        rule: record::Rule,
+        is_on: bool,
+    ) -> Result<(), ServiceError> {
+        let setting = record::Setting { program: program.to_owned(), rule, is_on };
+        Ok(Safeguard::append_to(self.log.journal(), &[Safeguard::Setting(setting)])?)
+    }
+
     /// Appends to the log, after journaling the entry if a restore must not undo it.
     pub(crate) async fn append(&self, candidate: Candidate) -> Result<Logged, LogError> {
         Ok(self

@@ -24,6 +24,7 @@ pub(super) struct Sorted<'a> {
     pub erasing: Vec<&'a record::Erasing>,
     pub organizations: Vec<&'a record::Organizations>,
     pub access_changes: Vec<&'a record::Access>,
+    pub settings: Vec<&'a record::Setting>,
 }
 
 impl<'a> Sorted<'a> {
@@ -43,6 +44,7 @@ impl<'a> Sorted<'a> {
                 Safeguard::Erasing(it) => sorted.erasing.push(it),
                 Safeguard::Organizations(it) => sorted.organizations.push(it),
                 Safeguard::Access(it) => sorted.access_changes.push(it),
+                Safeguard::Setting(it) => sorted.settings.push(it),
                 // Cancels every kind that `Kernel::append` writes for an entry.
                 Safeguard::Refused(refused) => {
                     sorted.statements.retain(|it| it.leaf != refused.leaf);

@@ -28,6 +28,7 @@ pub(crate) enum Safeguard {
     Lifted(Lifted),
     Organizations(Organizations),
     Access(Access),
+    Setting(Setting),
     Refused(Refused),
     Restored(Restored),
 }
@@ -124,6 +125,23 @@ pub(crate) struct Access {
     pub change: AccessChange,
 }
 
+/// An administrator is about to change a program's setting. No entry records that, so even a backup that has every entry may
+/// lack it.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Setting {
+    pub program: String,
+    pub rule: Rule,
+    pub is_on: bool,
+}
+
+/// A restriction that a program can turn on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Rule {
+    OriginalsForbidden,
+    DecisionsRequired,
+}
+
 /// The log refused the entry with this leaf hash, which cancels the earlier records about it.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Refused {
@@ -179,7 +197,7 @@ mod tests {
     use super::*;
 
     /// One record of each kind, as released versions store it. `HASH`, `KEY` and `ID` stand for the long values below.
-    const STORED: [&str; 12] = [
+    const STORED: [&str; 13] = [
         r#"{"type":"started","first":"HASH","size":7,"root":"HASH"}"#,
         r#"{"type":"statement","leaf":"HASH","entry":"AQ==","payload":"Ag==","under":null}"#,
         r#"{"type":"quarantine","leaf":"HASH","issued_at":5,"case":"ID","submissions":["ID"]}"#,
@@ -190,6 +208,7 @@ mod tests {
         r#"{"type":"lifted","file":"HASH"}"#,
         r#"{"type":"organizations","nonce":"HASH","changes":"AQ=="}"#,
         r#"{"type":"access","change":{"key-suspended":{"key":"KEY","missing_roles":["legal"]}}}"#,
+        r#"{"type":"setting","program":"pilot","rule":"originals-forbidden","is_on":true}"#,
         r#"{"type":"refused","leaf":"HASH"}"#,
         r#"{"type":"restored","origin":"log.example/second","size":7,"root":"HASH"}"#,
     ];
