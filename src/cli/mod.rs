@@ -46,6 +46,7 @@ mod register;
 mod release;
 mod reread;
 mod restore;
+mod restore_losses;
 mod review;
 mod scrub;
 mod selection;

@@ -124,12 +124,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     }
     if restored.backup.is_some() || restored.succession.is_some() {
         output.line(
-            "Sessions, open invitations and service accounts have ended: invite and create them again. \
-             Drafts that are newer than the data are lost.",
+            "Sessions, open invitations and service accounts have ended: invite and create them again.",
         );
     }
+    let may_be_lost = super::restore_losses::show(&restored, output);
     output.line("Start the service with the same storage options.");
     let mut json = serde_json::json!(restored);
+    json["may_be_lost"] = may_be_lost.into();
     if let Some(fingerprint) = fingerprint {
         json["fingerprint"] = fingerprint.into();
     }

@@ -5,8 +5,11 @@
 mod access;
 mod bans;
 mod erasing;
+#[doc(hidden)]
+pub mod inventory;
 mod journal;
 mod keys;
+mod loss;
 mod organizations;
 mod outcome;
 mod quarantines;
@@ -37,7 +40,7 @@ use crate::{
     kernel::{
         genesis::{genesis_body, timestamp},
         policies::Policies,
-        safeguards::{Safeguard, record},
+        safeguards::{Safeguard, check::loses_entries, record},
         state::state,
     },
 };
@@ -161,6 +164,10 @@ impl Service {
             .collect();
         Box::pin(self.legal.open_withdrawal_cases()).await?;
         Box::pin(self.notify_of_lost_releases(&released, succession.journal_complete)).await?;
+        if loses_entries(succession) {
+            end_open_requests(&self.kernel.ledger, self.kernel.now()).await?;
+            Box::pin(self.announce_loss(succession, &mut recovered)).await?;
+        }
 
         let (origin, head) = (self.kernel.log.origin().to_owned(), self.kernel.log.head());
         let done = Safeguard::Restored(record::Restored {

@@ -4,6 +4,7 @@
 //! A record is durable before its entry is committed, because from then on any node may acknowledge the entry. If the
 //! entry is refused, a second record says so. Payloads are encrypted as in the ledger, under keys that backups have.
 
+pub(crate) mod check;
 pub(super) mod index;
 pub(crate) mod record;
 

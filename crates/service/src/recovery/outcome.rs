@@ -53,6 +53,12 @@ pub struct Recovered {
     /// The cases in which officers follow up the recipients of erased work, because the cases that erased it are lost.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub follow_up: Vec<MatterId>,
+    /// By program, the case that a legal officer must close before releases and downloads resume.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub checks: BTreeMap<String, MatterId>,
+    /// Contractors to whom an e-mail about the loss is queued.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub notified_contractors: u64,
     /// Downloaded releases that are lost, and recalled.
     #[serde(skip_serializing_if = "is_zero")]
     pub lost_releases: u64,

@@ -28,8 +28,6 @@ use crate::{
     notifications::outbox::Recipient,
 };
 
-const KEYS_PER_PAGE: u32 = 1_000;
-
 const UNKNOWN_DOWNLOADS: [&str; 2] = [
     "Check your downloaded releases: the service was restored from a backup",
     "The service was restored from a backup, and has lost its record of recent releases and downloads. It cannot\n\
@@ -197,7 +195,7 @@ impl Service {
     }
 
     /// A restore has no mail server, so the service sends this when it starts.
-    async fn queue_mail(
+    pub(super) async fn queue_mail(
         &self,
         person: Uuid,
         occasion: &str,
@@ -233,16 +231,7 @@ impl Service {
         if is_journal_complete {
             return Ok(());
         }
-        let (mut from, mut consumers) = (LeafIndex(0), BTreeSet::new());
-        loop {
-            let keys = self.kernel.ledger.keys(from, KEYS_PER_PAGE).await?;
-            let Some(last) = keys.last() else { break };
-            from = LeafIndex(last.enrolled.0 + 1);
-            let is_consumer =
-                |key: &&attestry_store::ledger::KeyRecord| key.roles.contains(MemberRole::Consumer);
-            consumers.extend(keys.iter().filter(is_consumer).filter_map(|key| key.person));
-        }
-        for person in consumers {
+        for person in self.holders_of(|key| key.roles.contains(MemberRole::Consumer)).await? {
             self.queue_mail(person, "downloads-lost", UNKNOWN_DOWNLOADS.map(str::to_owned).into())
                 .await?;
         }

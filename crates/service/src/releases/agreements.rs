@@ -210,7 +210,8 @@ impl ReleasesService {
         Ok((vec![still_in_force], vec![Effect::Agreement(change)]))
     }
 
-    /// Refuses whoever receives releases of a program without having accepted their agreement.
+    /// Refuses whoever receives releases of a program without having accepted their agreement, or while a restore may
+    /// have lost that agreement.
     pub(super) async fn require_acceptance(
         &self,
         caller: &KeyRecord,
@@ -219,6 +220,7 @@ impl ReleasesService {
         if !is_recipient(caller) {
             return Ok(());
         }
+        Box::pin(self.kernel.require_restore_checked(program, Action::DownloadRelease)).await?;
         let (number, holder) = (self.identity.program(program).await?.id, caller.key.thumbprint());
         let in_force = self.agreement_in_force(number, Some(holder)).await?;
         let Some(InForce { version, sha256, .. }) = in_force else { return Ok(()) };

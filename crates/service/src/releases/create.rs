@@ -136,6 +136,7 @@ impl ReleasesService {
                 }
                 return Err(ServiceError::VersionTaken { version: new.version.to_owned() });
             }
+            Box::pin(self.kernel.require_restore_checked(program, Action::CreateRelease)).await?;
             Box::pin(self.clearance.decide_pending(program)).await?;
             let (thumbprint, version) = (caller.key.thumbprint(), caller.version);
             let allowed = vec![policy, Precondition::Key { thumbprint, version }];

@@ -72,7 +72,9 @@ impl ReleasesService {
             return Ok(lines);
         }
         match self.require_acceptance(caller, program).await {
-            Err(ServiceError::AgreementNotAccepted { .. }) => return Ok(lines),
+            Err(ServiceError::AgreementNotAccepted { .. } | ServiceError::Forbidden(_)) => {
+                return Ok(lines);
+            }
             accepted => accepted?,
         }
         let until = Instant::now() + READ_WITHIN;

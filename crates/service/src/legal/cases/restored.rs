@@ -25,7 +25,10 @@ use uuid::Uuid;
 use super::suspension::derived_id;
 use crate::{
     ServiceError,
-    kernel::genesis::timestamp,
+    kernel::{
+        genesis::timestamp,
+        safeguards::check::{check_case, loses_entries},
+    },
     legal::LegalService,
     recovery::{Doubtful, Recovered},
 };
@@ -52,9 +55,7 @@ impl LegalService {
     /// The position of the latest restore that lost entries.
     pub(super) fn last_loss(&self) -> Option<LeafIndex> {
         let mut successions = self.kernel.log.lineage().successions().iter();
-        successions
-            .rfind(|it| it.last_head.as_ref().is_none_or(|head| head.size > it.size))
-            .map(|it| LeafIndex(it.size))
+        successions.rfind(|it| loses_entries(it)).map(|it| LeafIndex(it.size))
     }
 
     /// Whether an entry that a restore lost may have superseded this one.
@@ -299,6 +300,21 @@ impl LegalService {
             }
         }
         Ok(false)
+    }
+
+    /// Opens the case that keeps each program's releases and downloads closed, and returns the cases by program.
+    pub(crate) async fn open_checks(
+        &self,
+        succession: &Succession,
+        notice: &str,
+    ) -> Result<BTreeMap<String, SubmissionId>, ServiceError> {
+        let mut cases = BTreeMap::new();
+        for program in self.kernel.ledger.people().programs("", u32::MAX).await? {
+            let case = check_case(succession, &program.name);
+            self.open_once(case, (program.name.as_str(), GROUND), notice, &[]).await?;
+            cases.insert(program.name, SubmissionId(case));
+        }
+        Ok(cases)
     }
 
     /// Quarantines doubtful work by a case in each program. Its legal officers end that as in any other case.

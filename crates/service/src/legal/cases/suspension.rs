@@ -33,7 +33,7 @@ impl LegalService {
         self.suspend_content((program, ground), notice, &Vec::from_iter(whole), id).await
     }
 
-    /// The same for a list that may name single files. A ground that the policy lacks is replaced.
+    /// The same for a list that may name single files.
     pub(super) async fn suspend_content(
         &self,
         (program, ground): (&str, &str),
@@ -41,27 +41,40 @@ impl LegalService {
         content: &[ConcernedSubmission],
         id: impl Fn(usize) -> Uuid,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        let is_known =
-            self.kernel.policies().takedown().is_some_and(|rules| rules.ground(ground).is_some());
-        let (ground, mut cases) = (if is_known { ground } else { FALLBACK_GROUND }, Vec::new());
+        let mut cases = Vec::new();
         for (number, some) in content.chunks(SUSPENDED_MAX).enumerate() {
             let case = id(number);
-            if self.kernel.ledger.legal().case(case).await?.is_none() {
-                let new = NewCase {
-                    program: program.to_owned(),
-                    ground: ground.to_owned(),
-                    channel: CaseChannel::Officer,
-                    entered: None,
-                    notice: Some(notice.as_bytes().to_vec()),
-                    link: None,
-                    concerned: some.to_vec(),
-                    marks: Vec::new(),
-                };
-                self.state_opened(case, new).await?;
-            }
-            self.acknowledge(case).await;
+            self.open_once(case, (program, ground), notice, some).await?;
             cases.push(case);
         }
         Ok(cases)
+    }
+
+    /// Opens the case unless it exists. A ground that the policy lacks is replaced.
+    pub(super) async fn open_once(
+        &self,
+        case: Uuid,
+        (program, ground): (&str, &str),
+        notice: &str,
+        content: &[ConcernedSubmission],
+    ) -> Result<(), ServiceError> {
+        let is_known =
+            self.kernel.policies().takedown().is_some_and(|rules| rules.ground(ground).is_some());
+        let ground = if is_known { ground } else { FALLBACK_GROUND };
+        if self.kernel.ledger.legal().case(case).await?.is_none() {
+            let new = NewCase {
+                program: program.to_owned(),
+                ground: ground.to_owned(),
+                channel: CaseChannel::Officer,
+                entered: None,
+                notice: Some(notice.as_bytes().to_vec()),
+                link: None,
+                concerned: content.to_vec(),
+                marks: Vec::new(),
+            };
+            self.state_opened(case, new).await?;
+        }
+        self.acknowledge(case).await;
+        Ok(())
     }
 }
