@@ -61,6 +61,7 @@ mod reload;
 mod remote;
 mod replay;
 mod restore;
+mod restore_losses;
 mod restore_recalls;
 mod review;
 mod second_reader;

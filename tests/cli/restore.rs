@@ -28,7 +28,7 @@ use crate::cli::{
 };
 
 pub const SECOND: [&str; 3] = ["--successor", "log.example/second", "--yes"];
-const THIRD: [&str; 3] = ["--successor", "log.example/third", "--yes"];
+pub const THIRD: [&str; 3] = ["--successor", "log.example/third", "--yes"];
 pub const MATTER: [&str; 5] = ["--matter", "Alder v. Birch", "--authority", "A letter.", "--yes"];
 
 /// Two cleared submissions, of cara and carl, in a release; two legal officers; and an old trust policy.
@@ -63,7 +63,7 @@ pub fn backup(scene: &Scene, more: &[&str]) -> Value {
 }
 
 #[track_caller]
-fn fails(run: Run, code: i32, words: &str) {
+pub fn fails(run: Run, code: i32, words: &str) {
     let error = run.exits(code).json()["error"].as_str().unwrap().to_owned();
     assert!(error.contains(words), "{words}: {error}");
 }
@@ -81,6 +81,13 @@ pub fn after_loss(scene: Scene, lost: &[&str], more: &[&str]) -> (Scene, Value) 
 pub fn state(scene: &Scene, id: &str) -> Value {
     let custody = scene.run("lena", &["custody", id, "--purpose", "legal"]).exits(DONE).json();
     custody["submission"]["state"].clone()
+}
+
+/// Closes the case by which a restore paused the releases and downloads of `pilot`.
+pub fn close_check(scene: &Scene, restored: &Value) {
+    let case = restored["applied"]["checks"]["pilot"].as_str().unwrap();
+    step(scene, case, "rejected", "not-shown", &["--because", "Checked against our records."]);
+    step(scene, case, "closed", "parties-told", &[]);
 }
 
 /// Opens a case and quarantines a submission.
@@ -215,6 +222,8 @@ fn a_successor_keeps_what_the_journal_has_and_is_followed_and_verified() {
     let applied = json!({
         "withdrawals": 1, "holds": 1, "hold_releases": 0, "revocations": 2, "enrollments": 1,
         "erasures": 2, "suspended": 0, "cases": [], "follow_up": [follow_up],
+        "checks": restored["applied"]["checks"],
+        "notified_contractors": restored["applied"]["notified_contractors"],
     });
     assert_eq!((&restored["applied"], &restored["succession"]["size"]), (&applied, &size));
     on(home, "fsck", &["--files"]).exits(DONE);
@@ -263,6 +272,8 @@ fn a_successor_keeps_what_the_journal_has_and_is_followed_and_verified() {
     scene.submitted("lost-again");
     let (scene, again) = after_loss(scene, &[], &THIRD);
     assert_eq!(again["applied"]["holds"], 0, "{again}");
+    close_check(&scene, &restored);
+    close_check(&scene, &again);
     let released = Released { scene, ids: [kept.clone(), erased.clone()] };
     released.create("2.0");
     assert_eq!(released.export("2.0", "second-release").0, DONE);
@@ -519,6 +530,7 @@ fn without_the_guard_work_is_suspended_until_an_officer_releases_it() {
     let case = restored["applied"]["cases"][0].as_str().unwrap();
     assert_eq!(state(&scene, &first), "quarantined");
     let create = ["release", "create", "pilot", "--purpose", "evaluation", "--version", "2.0"];
+    close_check(&scene, &restored);
     scene.run("eve", &create).exits(REFUSED);
 
     step(&scene, case, "triaged", "content-identified", &["--concerns", &second]);

@@ -6,11 +6,11 @@ use serde_json::json;
 
 use super::{
     World,
-    facts::{Delivery, PILOT, Submission},
+    facts::{Delivery, PILOT, PROGRAMS, Submission},
 };
 use crate::api::{
     clock,
-    support::{engine, new_id},
+    support::{Step, engine, new_id},
 };
 
 impl World {
@@ -36,7 +36,17 @@ impl World {
         }
         self.settle().await;
         self.release_for(PILOT, Purpose::Training).await;
-        self.server = Box::pin(clock::restored(self.server)).await.0;
+        let (server, report) = Box::pin(clock::restored(self.server)).await;
+        self.server = server;
+        let checks = report.applied.unwrap().checks;
+        for (program, office) in PROGRAMS.iter().zip(&self.offices) {
+            for step in [
+                Step::new("rejected", "not-shown").because("Checked against our records."),
+                Step::new("closed", "parties-told"),
+            ] {
+                self.server.step(&office.first, checks[*program].0, &step).await;
+            }
+        }
 
         let lost = self.facts.submissions.pop().unwrap();
         for (it, before) in self.facts.submissions.iter_mut().zip(copies) {

@@ -156,7 +156,7 @@ pub static KINDS: &[Kind] = &[
     },
     Kind {
         fate: Fate::Lost,
-        name: "Requests for approval or for a new key, including older ones that were still open",
+        name: "Requests for approval or for a new key. Restoring a backup also ends the older ones",
         tables: "approval_requests request_signatures recoveries",
         entries: "",
     },
