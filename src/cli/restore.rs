@@ -126,12 +126,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     let is_complete = restored.replica.as_ref().is_some_and(Replayed::is_complete);
     if restored.backup.is_some() && !is_complete || restored.succession.is_some() {
         output.line(
-            "Sessions, open invitations and service accounts have ended: invite and create them again. \
-             Drafts that are newer than the data are lost.",
+            "Sessions, open invitations and service accounts have ended: invite and create them again.",
         );
     }
+    let may_be_lost = super::restore_losses::show(&restored, output);
     output.line("Start the service with the same storage options.");
     let mut json = serde_json::json!(restored);
+    json["may_be_lost"] = may_be_lost.into();
     if let Some(fingerprint) = fingerprint {
         json["fingerprint"] = fingerprint.into();
     }
@@ -203,6 +204,7 @@ fn show(applied: &Recovered, output: &Output) {
         ("reinstated keys", applied.reinstated_keys),
         ("sign-in requirements", applied.sign_in_requirements),
         ("erasures", applied.erasures),
+        ("lifted bans", applied.lifted_bans),
     ] {
         output.row(name, count, 0);
     }

@@ -134,6 +134,8 @@ fn the_other_benchmarks_run_on_small_inputs() {
         report["entries"] == 21 && report["searchable_share_of_bound"].as_f64() > Some(0.0),
         "{report}"
     );
+    let run = attestry(&["--json", "bench", "replica", "--submissions", "3", "--connections", "2"]);
+    assert!(run.exits(DONE).json()["restored_entries"].as_u64() >= Some(21));
     let run = attestry(&["--json", "bench", "intake", "--submissions", "2", "--memo-every", "0"]);
     assert_eq!(run.exits(DONE).json()["cleared"], 2);
     let run = attestry(&["--json", "bench", "content", "--documents", "3", "--queries", "2"]);

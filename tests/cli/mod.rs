@@ -62,6 +62,7 @@ mod reload;
 mod remote;
 mod replay;
 pub mod restore;
+mod restore_losses;
 mod restore_recalls;
 mod review;
 mod second_reader;

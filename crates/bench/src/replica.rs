@@ -132,7 +132,7 @@ async fn time_submissions(service: &ServiceProcess, trust: &Path) -> Result<f64,
     for number in 0..SINGLE_SUBMISSIONS {
         let started = Instant::now();
         let prepared = declaration.upload_and_sign(&contractor, number, false).await?;
-        let statements = Vec::from_iter(prepared.into_iter().map(|it| it.body.to_vec()));
+        let statements = Vec::from_iter(prepared.into_iter().map(|it| it.bytes.to_vec()));
         contractor.register_attestations(&statements).await?;
         latencies.add(started.elapsed());
     }

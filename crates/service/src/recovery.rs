@@ -5,12 +5,17 @@
 mod access;
 mod bans;
 mod erasing;
+#[doc(hidden)]
+pub mod inventory;
 mod journal;
+mod keys;
+mod loss;
 mod organizations;
 mod outcome;
 mod quarantines;
 mod releases;
 mod statements;
+mod unlogged;
 
 use std::sync::Arc;
 
@@ -28,12 +33,14 @@ use chrono::{DateTime, Utc};
 use self::journal::Sorted;
 pub(crate) use self::outcome::Doubtful;
 pub use self::{journal::Safeguards, outcome::Recovered};
+#[doc(hidden)]
+pub use self::{keys::KeyStatus, unlogged::end_open_requests};
 use crate::{
     Service, ServiceError,
     kernel::{
         genesis::{genesis_body, timestamp},
         policies::Policies,
-        safeguards::{Safeguard, record},
+        safeguards::{Safeguard, check::loses_entries, record},
         state::state,
     },
 };
@@ -97,7 +104,9 @@ impl Service {
         let leaf: Hash = self.kernel.entry(LeafIndex(succession.size)).await?.leaf_hash;
         Box::pin(crate::upgrade::convert(&self.kernel.ledger, &self.kernel.vault)).await?;
         self.use_restored_policies().await?;
-        let needed = Feature::Succession.since();
+        let has_new_keys = succession.new_keys().is_some();
+        let needed =
+            if has_new_keys { Feature::NewKeys.since() } else { Feature::Succession.since() };
         recovered.raised_format = Box::pin(self.kernel.raise_format(needed)).await?.map(|_| needed);
         end_unlogged_access(&self.kernel.ledger, self.kernel.now()).await?;
         self.legal.complete_erasure_journal().await?;
@@ -105,7 +114,7 @@ impl Service {
             Doubtful { everything: !succession.journal_complete, ..Doubtful::default() };
         // Name every field here, so that a new kind of record does not compile until a step replays it.
         let Sorted {
-            starts: _,
+            starts,
             restores: _,
             statements,
             quarantines,
@@ -115,14 +124,25 @@ impl Service {
             erasing,
             organizations,
             access_changes,
+            settings,
         } = safeguards.since_restore(&*self.kernel.ledger).await?;
+        unlogged::replay_settings(&self.kernel.ledger, &settings).await?;
         let released = releases::journaled(&releases);
         let quarantines = quarantines::last_by_case(&quarantines);
         let restored = LeafIndex(succession.size);
         Box::pin(self.replay_organizations(&organizations)).await?;
+        let note = self.kernel.log.signers().note.public_key();
+        let lost_keys = keys::lost_keys(&starts, self.kernel.log.lineage(), note);
         for statement in statements {
-            self.replay_statement(statement, &released, restored, &mut recovered, &mut doubtful)
-                .await?;
+            self.replay_statement(
+                statement,
+                &released,
+                &lost_keys,
+                restored,
+                &mut recovered,
+                &mut doubtful,
+            )
+            .await?;
         }
         self.replay_quarantines(&quarantines, &mut doubtful).await?;
         Box::pin(self.replay_access_changes(&access_changes, &mut recovered)).await?;
@@ -133,6 +153,9 @@ impl Service {
         recovered.erasures = self.legal.order_lost_erasures(leaf, &released_files).await?;
         self.erase_due().await?;
         self.replay_journal().await?;
+        // A gap may hide that a file was banned again.
+        recovered.lifted_bans =
+            Box::pin(self.replay_lifts(&safeguards.since_gap().ban_changes)).await?;
         self.legal.suspend((succession, leaf), &doubtful, &mut recovered).await?;
         recovered.follow_up = Box::pin(self.legal.follow_up_erasures(restored, leaf))
             .await?
@@ -141,6 +164,10 @@ impl Service {
             .collect();
         Box::pin(self.legal.open_withdrawal_cases()).await?;
         Box::pin(self.notify_of_lost_releases(&released, succession.journal_complete)).await?;
+        if loses_entries(succession) {
+            end_open_requests(&self.kernel.ledger, self.kernel.now()).await?;
+            Box::pin(self.announce_loss(succession, &mut recovered)).await?;
+        }
 
         let (origin, head) = (self.kernel.log.origin().to_owned(), self.kernel.log.head());
         let done = Safeguard::Restored(record::Restored {

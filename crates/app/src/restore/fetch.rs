@@ -17,8 +17,7 @@ use attestry_store::{
 
 use super::{
     OVERRULE, Request,
-    assess::plan,
-    find_guard, guard_failure,
+assess::{later_keys, plan}, find_guard, guard_failure,
     progress::{self, Progress},
     replay::Until,
     resume,
@@ -131,7 +130,12 @@ async fn verify(
             backup.id, start.location
         )));
     }
-    let has_vault = stores::require_own_buckets(backends, &backup.signers).await?;
+    
+    let later = || {
+        let guard = find_guard(storage, backends, &backup.first_origin).ok().flatten();
+        later_keys(guard.as_deref(), &backup.signers)
+    };
+    let has_vault = stores::require_own_buckets(backends, &backup.signers, later).await?;
     let guard = find_guard(storage, backends, &backup.first_origin)?;
     let _lock = stores::require_idle(storage, backends, backup.replica.as_ref()).await?;
     let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await.map_err(Failure::refused)?);

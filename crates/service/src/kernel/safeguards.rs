@@ -4,6 +4,7 @@
 //! A record is durable before its entry is committed, because from then on any node may acknowledge the entry. If the
 //! entry is refused, a second record says so. Payloads are encrypted as in the ledger, under keys that backups have.
 
+pub(crate) mod check;
 pub(super) mod index;
 pub(crate) mod record;
 
@@ -99,6 +100,17 @@ impl Kernel {
             files,
         });
         Ok(Some(record))
+    }
+
+    /// Call it before the setting changes.
+    pub(crate) fn journal_setting(
+        &self,
+        program: &str,
+        rule: record::Rule,
+        is_on: bool,
+    ) -> Result<(), ServiceError> {
+        let setting = record::Setting { program: program.to_owned(), rule, is_on };
+        Ok(Safeguard::append_to(self.log.journal(), &[Safeguard::Setting(setting)])?)
     }
 
     /// Appends to the log, after journaling the entry if a restore must not undo it.
@@ -283,10 +295,13 @@ impl Kernel {
         let head = self.log.head();
         let marked = async {
             let first = Digest(self.entry(LeafIndex(0)).await?.leaf_hash);
+            let mut key_changes = self.log.lineage().successions().to_vec();
+            key_changes.retain(|it| it.new_keys().is_some());
             let mark = Safeguard::Started(record::Started {
                 first,
                 size: head.size.0,
                 root: Digest(head.root),
+                key_changes,
             });
             Safeguard::append_to(self.log.journal(), &[mark])?;
             if !self.log.journal().keeps_safeguards()? {
