@@ -129,7 +129,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             "Sessions, open invitations and service accounts have ended: invite and create them again.",
         );
     }
-    let may_be_lost = super::restore_losses::show(&restored, output);
+    let may_be_lost =
+        if is_complete { Vec::new() } else { super::restore_losses::show(&restored, output) };
     output.line("Start the service with the same storage options.");
     let mut json = serde_json::json!(restored);
     json["may_be_lost"] = may_be_lost.into();

@@ -14,7 +14,7 @@ use attestry_log::guard::DirectoryLock;
 use attestry_platform::keys::LogSigners;
 use attestry_remote::Ownership;
 use futures_util::TryStreamExt as _;
-use object_store::{Error, ObjectStoreExt as _, PutMode, path::Path as Name};
+use object_store::{Error, PutMode, path::Path as Name};
 use uuid::Uuid;
 
 use super::segment::{Head, Segment, Tail};

@@ -17,7 +17,8 @@ use attestry_store::{
 
 use super::{
     OVERRULE, Request,
-assess::{later_keys, plan}, find_guard, guard_failure,
+    assess::{later_keys, plan},
+    find_guard, guard_failure,
     progress::{self, Progress},
     replay::Until,
     resume,
@@ -130,7 +131,7 @@ async fn verify(
             backup.id, start.location
         )));
     }
-    
+
     let later = || {
         let guard = find_guard(storage, backends, &backup.first_origin).ok().flatten();
         later_keys(guard.as_deref(), &backup.signers)

@@ -90,7 +90,8 @@ pub(super) async fn run(
     let replaced = guard.as_ref().map(|guard| guard.read()).transpose();
     let replaced = replaced.map_err(guard_failure)?.flatten();
     let ended_guard = replaced.map(|_| Store::Guard);
-    if backup.is_some() {
+    let is_complete = replica.as_ref().is_some_and(Replayed::is_complete);
+    if backup.is_some() && !is_complete {
         end_open_requests(&ledger, SystemClock.now().timestamp()).await.map_err(unfinished)?;
     }
     if progress.successor.as_deref() == Some(current) {
@@ -103,11 +104,16 @@ pub(super) async fn run(
     } else {
         let Some(succession) = plan(request, (&ledger, &first), guard.as_deref(), &signers).await?
         else {
-            if backup.is_some() && !replica.as_ref().is_some_and(Replayed::is_complete) {
+            if backup.is_some() && !is_complete {
                 let now = SystemClock.now().timestamp();
                 end_unlogged_access(&ledger, now).await.map_err(unfinished)?;
             }
-            read_safeguards(guard.as_deref())?.keep_settings(&ledger).await.map_err(unfinished)?;
+            if !is_complete {
+                read_safeguards(guard.as_deref())?
+                    .keep_settings(&ledger)
+                    .await
+                    .map_err(unfinished)?;
+            }
             let (origin, entries) = (current.to_owned(), head(&*ledger).await?.size.0);
             return Ok(Restored {
                 backup,

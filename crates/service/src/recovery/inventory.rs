@@ -189,7 +189,8 @@ pub static KINDS: &[Kind] = &[
     Kind {
         fate: Fate::Handled,
         name: "The log itself, and the service's bookkeeping",
-        tables: "entries payloads batches head tiles newest_pack status_checks client_versions unconverted",
+        tables: "entries payloads batches head tiles newest_pack status_checks client_versions unconverted \
+            replica_journals replica_queue replica_state",
         entries: "genesis",
     },
 ];

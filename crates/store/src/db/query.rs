@@ -181,10 +181,12 @@ impl Statement {
         match connection {
             Connection::Any(pool) => self.run(Executor::Pool(pool), wanted),
             Connection::Sqlite(it) => self.on_sqlite(it, wanted).boxed(),
-            Connection::SqliteTransaction(it, Some(recording)) if is_write(self.sql.as_str()) => {
-                self.recorded(it, recording, wanted).boxed()
+            Connection::SqliteTransaction(it, recording) => {
+                match recording.as_mut().filter(|_| is_write(self.sql.as_str())) {
+                    Some(recording) => self.recorded(it, recording, wanted).boxed(),
+                    None => self.on_sqlite(it, wanted).boxed(),
+                }
             }
-            Connection::SqliteTransaction(it, _) => self.on_sqlite(it, wanted).boxed(),
             Connection::Postgres(session) => async move {
                 let sql = AssertSqlSafe(dialect::for_postgres(self.sql.as_str())).into_sql_str();
                 let text = sql.clone();
