@@ -75,7 +75,7 @@ groups:
 
       # A replica that fails raises AttestryDependencyDown. Remove "none" if you run SQLite without a replica on purpose.
       - alert: AttestryReplicaUnprotected
-        expr: attestry_replica_state{state=~"none|unprotected|stale"} == 1
+        expr: attestry_replica_state{state=~"none|unprotected|stale|broken"} == 1
         for: 1h
         labels: { severity: warning }
         annotations:

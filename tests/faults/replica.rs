@@ -15,7 +15,11 @@ use super::{
 };
 use crate::{
     cli::support::{DONE, REFUSED, Run, USAGE, attestry, finish, names},
-    support::{directory::copy_tree, fake_s3::Refusal, wait::eventually},
+    support::{
+        directory::copy_tree,
+        fake_s3::Refusal,
+        wait::{eventually, until},
+    },
 };
 
 const SERVE: [&str; 3] = ["serve", "--listen", "127.0.0.1:0"];
@@ -129,7 +133,7 @@ async fn during_an_outage_writes_are_refused_with_the_cause_and_then_resume() {
         let before = site.get("/health").await.json()["entries"].clone();
         site.break_replica(Some(Refusal::Acknowledgments));
         let invite =
-            site.client.post("/api/v1/invitations").json(&json!({ "roles": ["contractor"] }));
+            site.client.post("/api/v1/invitations").json(&json!({ "program": "pilot", "roles": ["contractor"], "name": "Nia", "email": "nia@example.org" }));
         let refused = [
             site.register(&site.withdrawal(item), &site.cast.owner).await,
             site.upload().await,
@@ -161,7 +165,7 @@ async fn a_restore_fences_the_old_machine_and_keeps_what_was_never_logged() {
     let (mut site, mut observer) = replicated(ReplicaKind::Directory).await;
     assert!(observer.withdraw(&site, site.cast.cleared[0]).await);
     site.erase(site.cast.doomed[0]).await;
-    let invite = site.client.post("/api/v1/invitations").json(&json!({ "roles": ["contractor"] }));
+    let invite = site.client.post("/api/v1/invitations").json(&json!({ "program": "pilot", "roles": ["contractor"], "name": "Nia", "email": "nia@example.org" }));
     let code = invite.by(&site.cast.admin).send().await.status(201).json()["code"].clone();
     site.kill_all();
     for name in ["data", "data.guard"] {
@@ -227,6 +231,21 @@ async fn a_damaged_replica_is_named_and_needs_a_successor_from_its_last_sound_po
     assert_eq!(health(&site).await["replica"], "unprotected");
     site.back_up();
     site.require_replicated().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_replica_that_has_lost_a_segment_is_reported_until_the_next_backup() {
+    let (site, mut observer) = replicated(ReplicaKind::Directory).await;
+    for _ in 0..4 {
+        assert!(observer.attest(&site).await);
+    }
+    fs::write(&segments(&site)[1], "decayed").unwrap();
+    assert!(doctor(&site).contains("000000000002 is missing or damaged"));
+    eventually("the report", async || (health(&site).await["replica"] == "broken").then_some(()))
+        .await;
+    site.back_up();
+    assert_eq!(health(&site).await["replica"], "ok");
+    site.rehearse().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -342,8 +361,8 @@ async fn once_the_backups_before_an_erasure_have_expired_nothing_is_left_that_de
     assert!(site.is_erased(doomed.0).await);
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_witness_and_a_monitor_notice_only_the_outage() {
+#[test]
+fn a_witness_and_a_monitor_notice_only_the_outage() {
     let scene = crate::cli::scene::Scene::new();
     let (trust, home) = (scene.trust(), scene.directory.path().to_owned());
     let witness = crate::cli::witness_server::start(&home, Path::new(&trust));
@@ -372,12 +391,12 @@ async fn a_witness_and_a_monitor_notice_only_the_outage() {
         }
         scene.submitted(round);
         let entries = scene.entries();
-        let sync = async || {
+        let sync = || {
             let run = scene
                 .run("admin", &["sync", "--state", &scene.at("log.state"), "--trust", &strict]);
             (run.code == DONE && run.json()["size"].as_u64() >= Some(entries)).then_some(())
         };
-        eventually("the witness's cosignature", sync).await;
+        until("the witness's cosignature", sync);
         let monitor = scene
             .run("admin", &["monitor", "--state", &scene.at("monitor.state"), "--once"])
             .exits(DONE);

@@ -16,6 +16,8 @@ use crate::{
     support::{Numbers, fake_s3::Refusal, wait::eventually},
 };
 
+type Layout = (Engine, Stores);
+
 const STEPS: usize = 12;
 const LAYOUTS: [(Engine, Stores); 4] = [
     (Engine::Sqlite, Stores::Local),
@@ -89,7 +91,7 @@ fn five_hundred_schedules_with_a_replica_lose_nothing() {
 }
 
 /// A schedule mostly waits for retries, so several run at once. `FAULT_SEEDS=FIRST..END` chooses other seeds.
-fn sweep(layout: fn(u64) -> ((Engine, Stores), Option<ReplicaKind>)) {
+fn sweep(layout: fn(u64) -> (Layout, Option<ReplicaKind>)) {
     const AT_ONCE: usize = 7;
     let seeds = std::env::var("FAULT_SEEDS").unwrap_or_else(|_| "10..510".to_owned());
     let (first, end) = seeds.split_once("..").unwrap();

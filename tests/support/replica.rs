@@ -8,7 +8,6 @@ use std::{
 use attestry_remote::{Bucket, S3Settings};
 use futures_util::TryStreamExt as _;
 use object_store::ObjectStoreExt as _;
-use serde_json::Value;
 use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, sqlite::SqliteConnectOptions};
 use tempfile::TempDir;
 
@@ -66,7 +65,6 @@ impl Place {
 /// A restore onto an empty machine.
 pub struct Rehearsal {
     home: TempDir,
-    pub report: Value,
 }
 
 impl Rehearsal {
@@ -83,7 +81,7 @@ impl Rehearsal {
             is_whole && report["replica"].is_object() && report["replica"]["gap"].is_null(),
             "{report}"
         );
-        Self { home, report }
+        Self { home }
     }
 
     pub fn data(&self) -> PathBuf {

@@ -38,7 +38,7 @@ use crate::{
     database,
     replica::{
         self,
-        archive::{Archive, require_vacant},
+        archive::{Archive, Found, require_vacant, segment_name},
         setting,
     },
     restore,
@@ -129,8 +129,30 @@ impl Stores {
             Archive::open(location, backends, &LogSigners::read(&storage.log_keys())?, false)?;
         let found = replica::locate(storage, &archive, is_recorded).await?;
         archive.place.path().map(require_writable).transpose()?;
-        let backed_up_at = found.and_then(|(position, _)| position.backed_up_at);
-        Ok(match Replication::since(backed_up_at, SystemClock.now().timestamp()) {
+        let Some((position, backup)) = found.and_then(|(it, _)| Some((it.clone(), it.backup?)))
+        else {
+            return Ok(Replication::Unprotected.finding());
+        };
+        let last = match archive.head().await? {
+            Found::Sound(head) => head.segment.max(position.segment),
+            Found::Missing | Found::Damaged => position.segment,
+        };
+        let unsound = archive.first_unsound(position.chain, backup.segment + 1..=last);
+        let Ok(unsound) = tokio::time::timeout(JOURNAL_WAIT, unsound).await else {
+            return Ok(Finding::ok(
+                "it is in use, and too long to read here; `attestry restore --drill` reads all of it",
+            ));
+        };
+        if let Some(number) = unsound? {
+            let name = segment_name(position.chain, number);
+            return Ok(Verdict::Failed.because(
+                format_args!(
+                    "{name} is missing or damaged, so a restore would lose the later changes"
+                ),
+                "Run `attestry backup` now, and check the replica's disk or bucket.",
+            ));
+        }
+        Ok(match Replication::since(Some(backup.at), SystemClock.now().timestamp()) {
             Replication::Current if archive.place.shares_disk_with(&storage.data) => {
                 Verdict::Warning.because(
                     "it is on the same disk as the data directory, and would be lost with it",

@@ -196,6 +196,11 @@ fn names_request(htu: &str, base_url: &str, uri: &Uri) -> bool {
 }
 
 async fn spend(app: &AppState, claims: &Claims, key: &PublicKey) -> Result<(), Problem> {
+    if app.service.predates_restore(claims.iat) {
+        return Err(unauthenticated(
+            "the token is from before the service was restored; check your clock, and sign a new one",
+        ));
+    }
     let id = format!("{}/{}", key.thumbprint(), claims.jti);
     let fresh = app.service.ledger().spend_token(&id, claims.exp, app.service.now()).await;
     match fresh.map_err(ServiceError::from)? {

@@ -15,6 +15,8 @@ const CHECKED: &str = "checked.json";
 
 /// The time of the last backup, in the data directory.
 const BACKED_UP: &str = "backed-up.json";
+/// When the restore began that made the data directory.
+const RESTORED: &str = "restored.json";
 
 /// A disk that cannot take this much counts as full.
 const PROBE_BYTES: usize = 256 << 10;
@@ -126,6 +128,22 @@ impl Disk {
     #[doc(hidden)]
     pub fn note_backup(&self, at: i64) -> io::Result<()> {
         fs::write(self.data.join(BACKED_UP), at.to_string())
+    }
+
+    /// When the restore began that made the data directory, if one did. Unix seconds.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn restored_at(&self) -> Option<i64> {
+        serde_json::from_slice(&fs::read(self.data.join(RESTORED)).ok()?).ok()
+    }
+
+    /// Records that time.
+    ///
+    /// # Errors
+    /// What the system reports.
+    #[doc(hidden)]
+    pub fn note_restore(&self, at: i64) -> io::Result<()> {
+        fs::write(self.data.join(RESTORED), at.to_string())
     }
 }
 

@@ -125,13 +125,15 @@ pub enum Replication {
     Unprotected,
     /// Its last backup is so old that the keys to both may soon be deleted.
     Stale,
+    /// A segment after its last backup is missing or damaged.
+    Broken,
     Failing,
     Current,
 }
 
 impl Replication {
-    pub const ALL: [Self; 5] =
-        [Self::Missing, Self::Unprotected, Self::Stale, Self::Failing, Self::Current];
+    pub const ALL: [Self; 6] =
+        [Self::Missing, Self::Unprotected, Self::Stale, Self::Broken, Self::Failing, Self::Current];
 
     /// The state of a replica that works. Both times are in Unix seconds.
     #[must_use]
@@ -150,6 +152,7 @@ impl Replication {
             Self::Missing => "none",
             Self::Unprotected => "unprotected",
             Self::Stale => "stale",
+            Self::Broken => "broken",
             Self::Failing => "failing",
             Self::Current => "ok",
         }
@@ -169,11 +172,12 @@ impl Replication {
                 format_args!("it can be restored only with a backup, and the last one is over {BACKUP_DAYS_MAX} days old"),
                 BACK_UP,
             ),
+            Self::Broken => Verdict::Failed.because("it has lost data, so a restore would lose the later changes too", "Run `attestry backup` now, and check the replica's disk or bucket."),
             Self::Failing => Verdict::Failed.because(
                 "it is unavailable, so writes are refused",
                 "Check --replica, and its disk or the AWS_* variables.",
             ),
-            Self::Current => Finding::ok("it has everything since the last backup"),
+            Self::Current => Finding::ok("it continues the last backup"),
         }
     }
 }

@@ -251,8 +251,16 @@ impl Service {
     /// Sets the disk whose free space is watched.
     #[must_use]
     pub fn with_disk(self, disk: Disk) -> Self {
+        self.audit.restored_at.set(disk.restored_at());
         self.audit.disk.set(Some(disk));
         self
+    }
+
+    /// Whether a request token of this time may have been used before a restore, which lost the record of that.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn predates_restore(&self, issued_at: i64) -> bool {
+        self.audit.restored_at.get().is_some_and(|at| issued_at < at && at <= self.now())
     }
 
     /// The log.

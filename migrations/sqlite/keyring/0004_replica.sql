@@ -6,7 +6,8 @@ CREATE TABLE replica_state (
     sequence     INTEGER NOT NULL, -- the last transaction that was queued
     segment      INTEGER NOT NULL, -- a segment by which every row that has left the queue was shipped
     recipient    BLOB,             -- the newest backup's public key; nothing is queued before the first backup
-    backed_up_at INTEGER           -- when a sound backup last joined the chain, Unix seconds
+    backed_up_at INTEGER,          -- when a sound backup last joined the chain, Unix seconds
+    backed_up_to INTEGER           -- a segment whose content that backup has
 ) STRICT, WITHOUT ROWID;
 
 -- Encrypted transactions that the replica may not have yet.

@@ -229,7 +229,13 @@ async fn write(
     let plan = retention::Plan::new(&earlier, (&id, checked.damage.is_none()), now);
     if let Some(start) = manifest.replica.as_ref().filter(|_| checked.damage.is_none()) {
         let files = source.storage.databases();
-        state::note_backup(&files, start.chain, now.timestamp()).await.map_err(Failure::service)?;
+        state::note_backup(
+            &files,
+            start.chain,
+            state::LastBackup { at: now.timestamp(), segment: start.segment },
+        )
+        .await
+        .map_err(Failure::service)?;
     }
     let prune = async {
         let Some(pruning) = pruning? else { return Ok(()) };

@@ -13,7 +13,7 @@ use attestry_client::failure::Failure;
 use attestry_log::guard::DirectoryLock;
 use attestry_platform::keys::LogSigners;
 use attestry_remote::Ownership;
-use futures_util::TryStreamExt as _;
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use object_store::{Error, PutMode, path::Path as Name};
 use uuid::Uuid;
 
@@ -36,7 +36,7 @@ const SEGMENT_BYTES_MAX: u64 = 1 << 30;
 const WRITE_MAX: Duration = Duration::from_secs(8);
 /// The slowest link that a large segment must get through.
 const BYTES_PER_SECOND_MIN: usize = 256 << 10;
-const DELETIONS_AT_ONCE: usize = 16;
+const CALLS_AT_ONCE: usize = 16;
 
 /// A signed object as it was found.
 pub(crate) enum Found<T> {
@@ -97,15 +97,19 @@ impl Archive {
         &self,
         write: impl Future<Output = Result<T, Failure>>,
     ) -> Result<T, Failure> {
-        let require_mounted = async || {
-            if self.place.is_bucket() || self.place.has(OWNER).await? {
-                return Ok(());
-            }
-            Err(Failure::service(format!("{self} is not mounted, or was emptied")))
-        };
-        require_mounted().await?;
+        if self.place.is_bucket() {
+            return write.await;
+        }
+        self.require_owner().await?;
         let written = write.await?;
-        require_mounted().await.map(|()| written)
+        self.require_owner().await.map(|()| written)
+    }
+
+    pub async fn require_owner(&self) -> Result<(), Failure> {
+        if self.place.has(OWNER).await? {
+            return Ok(());
+        }
+        Err(Failure::service(format!("{self} is not mounted, or was emptied")))
     }
 
     /// Returns whether it was written, which [`PutMode::Create`] can prevent.
@@ -163,6 +167,25 @@ impl Archive {
         self.read(&segment_name(chain, number), parse).await
     }
 
+    /// The first of these segments that is missing or damaged.
+    pub async fn first_unsound(
+        &self,
+        chain: Uuid,
+        numbers: impl Iterator<Item = u64>,
+    ) -> Result<Option<u64>, Failure> {
+        let check = |number| async move {
+            let is_sound = matches!(self.segment(chain, number).await?, Found::Sound(_));
+            Ok::<_, Failure>((!is_sound).then_some(number))
+        };
+        let mut checks = stream::iter(numbers).map(check).buffered(CALLS_AT_ONCE);
+        while let Some(unsound) = checks.try_next().await? {
+            if unsound.is_some() {
+                return Ok(unsound);
+            }
+        }
+        Ok(None)
+    }
+
     pub async fn has_segment(&self, chain: Uuid, number: u64) -> Result<bool, Failure> {
         Ok(number == 0 || self.place.has(&segment_name(chain, number)).await?)
     }
@@ -200,7 +223,7 @@ impl Archive {
             .map_err(|error| self.place.failed(error));
         let spare = listed.try_filter(|name| std::future::ready(is_spare(name)));
         spare
-            .try_for_each_concurrent(DELETIONS_AT_ONCE, async |name| self.place.delete(&name).await)
+            .try_for_each_concurrent(CALLS_AT_ONCE, async |name| self.place.delete(&name).await)
             .await
     }
 }

@@ -4,7 +4,7 @@ use std::{convert::Infallible, sync::Arc, time::Duration};
 
 use attestry_client::failure::{Failure, REFUSED};
 use attestry_remote::Bucket;
-use attestry_store::replica::{Database, Link, Queued, Sequences, state::Position};
+use attestry_store::replica::{Database, Link, Protection, Queued, Sequences, state::Position};
 use tokio::sync::Mutex;
 use uuid::Uuid;
 
@@ -17,6 +17,9 @@ use super::{
 const SEGMENT_BYTES: usize = 4 << 20;
 /// How far the head may fall behind the segments while nobody waits for it.
 const MARK_DELAY: Duration = Duration::from_millis(250);
+/// Segments that each periodic check reads back. Requests to a bucket cost money.
+const VERIFIED_IN_BUCKET: u64 = 8;
+const VERIFIED_IN_DIRECTORY: u64 = 128;
 const RETRY_AFTER: Duration = Duration::from_millis(500);
 
 /// Its failures have the code [`REFUSED`] if another writer has the chain, which is final.
@@ -84,6 +87,7 @@ impl Shipper {
     pub async fn recover(&self) -> Result<(), Failure> {
         {
             let mut tail = self.tail.lock().await;
+            self.archive.require_owner().await?;
             if !self.archive.has_segment(self.chain, tail.number).await? {
                 return Err(lacks(&self.archive, self.chain, tail.number));
             }
@@ -133,13 +137,15 @@ impl Shipper {
         }
     }
 
-    /// Notices a replica that was lost or taken over while nothing is written.
+    /// Notices a replica that was damaged, lost or taken over, also while nothing is written.
     async fn keep_checking(&self) -> Result<Infallible, Failure> {
+        let mut verified = 0;
         loop {
             tokio::time::sleep(Bucket::PRESENCE_INTERVAL).await;
             if let Some(bucket) = self.archive.place.bucket() {
                 bucket.confirm_presence().await.map_err(Failure::service)?;
             }
+            self.archive.require_owner().await?;
             let head = self.archive.head().await?;
             let last = self.tail.lock().await.number;
             match head {
@@ -152,7 +158,31 @@ impl Shipper {
             if !self.archive.has_segment(self.chain, last).await? {
                 return Err(lacks(&self.archive, self.chain, last));
             }
+            // A failing database is not the replica's outage, and has a health check of its own.
+            if let Ok(Protection { backup: Some(backup), is_broken, .. }) =
+                self.link.protection().await
+                && self.link.look_for_records().await.is_ok()
+            {
+                let after =
+                    if verified < last { verified.max(backup.segment) } else { backup.segment };
+                verified = self.verify(after, last, is_broken).await?;
+            }
         }
+    }
+
+    /// Reads the next few of the segments that a restore needs. Returns the last sound one, so that damage is read again
+    /// until it is repaired or a backup covers it.
+    async fn verify(&self, after: u64, last: u64, was_broken: bool) -> Result<u64, Failure> {
+        let count =
+            if self.archive.place.is_bucket() { VERIFIED_IN_BUCKET } else { VERIFIED_IN_DIRECTORY };
+        let end = last.min(after + count);
+        let unsound = self.archive.first_unsound(self.chain, after + 1..=end).await?;
+        if let Some(number) = unsound.filter(|_| !was_broken) {
+            let segment = segment_name(self.chain, number);
+            tracing::error!(segment, "the replica has lost data; take a backup now");
+        }
+        self.link.report_damage(unsound.unwrap_or(0));
+        Ok(unsound.map_or(end, |number| number - 1))
     }
 
     async fn mark(&self) -> Result<(), Failure> {

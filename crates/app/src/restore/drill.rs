@@ -107,13 +107,17 @@ async fn compare(
     let [earlier, later] = pair.map(|it| &it.id);
     let target = pair[1].replica.as_ref().map(|it| it.sequences).unwrap_or_default();
     let storages = ["earlier", "later"].map(|name| Storage::new(scratch.join(name), None));
+    let mut is_reached = true;
     for ((manifest, backends), storage) in pair.iter().zip(backends).zip(&storages) {
         let from = format!("{}/{BACKUPS}/{}", root_of(from), manifest.id);
         let problem =
             match Backup::fetch(storage, backends, (&from, keys_from), Until::Reaching(target))
                 .await
             {
-                Ok(fetched) => fetched.followed.and_then(|it| it.gap),
+                Ok(fetched) => fetched.followed.and_then(|it| {
+                    is_reached = it.position.sequences == target;
+                    it.gap
+                }),
                 Err(failure) if failure.code() == REFUSED => Some(failure.to_string()),
                 Err(failure) => return Err(failure),
             };
@@ -126,6 +130,11 @@ async fn compare(
     let mut tables = Vec::new();
     for (one, other) in storages[0].databases().iter().zip(&storages[1].databases()) {
         tables.extend(differing_tables(one, other).await.map_err(Failure::service)?);
+    }
+    if !is_reached && !tables.is_empty() {
+        return Ok(Some(format!(
+            "The replica lacks changes that the backup {later} has. The service ships them once it runs and can reach the replica."
+        )));
     }
     Ok((!tables.is_empty()).then(|| {
         format!("The backup {earlier} and the replica do not give the backup {later}. These tables differ: {}. Something changed the database outside Attestry, or Attestry has a fault.", tables.join(", "))

@@ -5,7 +5,11 @@ use std::{fs, io, path::PathBuf, sync::Arc};
 
 use attestry_client::failure::{Failure, REFUSED};
 use attestry_log::guard::{DirectoryLock, Guard};
-use attestry_platform::keys::LogSigners;
+use attestry_platform::{
+    clock::{Clock as _, SystemClock},
+    disk::Disk,
+    keys::LogSigners,
+};
 use attestry_proof::size::LeafIndex;
 use attestry_store::{
     full::FullLedger,
@@ -42,6 +46,8 @@ use crate::{
 struct Verified {
     backup: Backup,
     damage: Option<String>,
+    /// A time by which the earlier service had stopped.
+    idle_at: i64,
     /// Keeps a service out of the replica.
     _lock: Option<DirectoryLock>,
 }
@@ -139,6 +145,7 @@ async fn verify(
     let has_vault = stores::require_own_buckets(backends, &backup.signers, later).await?;
     let guard = find_guard(storage, backends, &backup.first_origin)?;
     let _lock = stores::require_idle(storage, backends, backup.replica.as_ref()).await?;
+    let idle_at = SystemClock.now().timestamp();
     let ledger = Arc::new(SqliteLedger::open(&storage.ledger()).await.map_err(Failure::refused)?);
     let full = FullLedger::new(ledger.clone());
     let planned = async {
@@ -183,7 +190,7 @@ async fn verify(
             backup.id,
             if backup.followed.is_some() { "or the replica " } else { "" }
         ))),
-        damage => Ok(Verified { backup, damage, _lock }),
+        damage => Ok(Verified { backup, damage, idle_at, _lock }),
     }
 }
 
@@ -257,6 +264,7 @@ async fn install(
         Some((archive, position)) => resume::rejoin(storage, archive, backup, position).await?,
         None => state::leave(&storage.databases()).await.map_err(Failure::service)?,
     }
+    Disk::of(&storage.data).note_restore(verified.idle_at).map_err(Failure::service)?;
     let mut spent = vec![OBJECTS.to_owned()];
     if let Some(database) = backends.database() {
         let (ledger, keyring) = (storage.ledger(), storage.keyring());

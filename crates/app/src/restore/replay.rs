@@ -109,7 +109,7 @@ pub(super) async fn follow(
         sequences: replayed.sequences,
         segment: tail.number,
         recipients: replayed.recipients,
-        backed_up_at: None,
+        backup: None,
     };
     Ok(Followed { position, tail, last_read: reader.last_read.unwrap_or(tail).number, gap })
 }

@@ -44,8 +44,13 @@ pub(super) async fn rejoin(
     backup: &Backup,
     position: Position,
 ) -> Result<(), Failure> {
-    let backed_up_at = Some(backup.manifest.created_at.unix_seconds());
-    let position = Position { backed_up_at, ..position };
+    let at = backup.manifest.created_at.unix_seconds();
+    let backup = backup
+        .manifest
+        .replica
+        .as_ref()
+        .map(|start| state::LastBackup { at, segment: start.segment });
+    let position = Position { backup, ..position };
     state::write(&storage.databases(), Some(&position)).await.map_err(Failure::service)?;
     setting::record(storage, Some(&archive.location))
 }

@@ -69,7 +69,8 @@ impl AuditService {
         };
         let protection = replica.protection().await?;
         let state = match replica.require_available() {
-            Ok(()) => Replication::since(protection.backed_up_at, self.kernel.now()),
+            Ok(()) if protection.is_broken => Replication::Broken,
+            Ok(()) => Replication::since(protection.backup.map(|it| it.at), self.kernel.now()),
             Err(_) => Replication::Failing,
         };
         Ok(Some((state, protection.lag)))

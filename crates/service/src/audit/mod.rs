@@ -33,6 +33,8 @@ pub struct AuditService {
     legal: Opaque<Arc<LegalService>>,
     /// The disk of the data directory.
     pub(crate) disk: Slot<Disk>,
+    /// When the restore began that made that directory.
+    pub(crate) restored_at: Slot<i64>,
     exports: export::Exports,
     /// Held by the combined pack that prepares its members ahead.
     reading_ahead: tokio::sync::Mutex<()>,
@@ -55,6 +57,7 @@ impl AuditService {
             releases: Opaque::new(Arc::clone(releases)),
             legal: Opaque::new(Arc::clone(legal)),
             disk: Slot::new(),
+            restored_at: Slot::new(),
             exports: export::Exports::new(),
             reading_ahead: Default::default(),
         })

@@ -10,7 +10,10 @@ use std::{
 use sqlx::SqlitePool;
 use tokio::sync::watch;
 
-use super::{Database, Queued, Sequences, signed, state::Position};
+use super::{
+    Database, Queued, Sequences, signed,
+    state::{LastBackup, Position},
+};
 use crate::{
     db::{self, Pool},
     ledger::StoreError,
@@ -50,8 +53,9 @@ impl From<Outage> for StoreError {
 /// How well the replica protects the data.
 #[derive(Clone, Debug)]
 pub struct Protection {
-    /// When a sound backup last joined the chain, Unix seconds. Without one, nothing can be restored from the replica.
-    pub backed_up_at: Option<i64>,
+    pub backup: Option<LastBackup>,
+    /// Whether a segment after that backup was found missing or damaged.
+    pub is_broken: bool,
     /// How long the oldest commit that the replica lacks has waited.
     pub lag: Duration,
 }
@@ -82,6 +86,8 @@ struct Progress {
     segment: u64,
     shipped: Sequences,
     outage: Option<Outage>,
+    /// A segment that is missing or damaged, or 0.
+    damaged: u64,
     caught_up: Option<Instant>,
 }
 
@@ -162,12 +168,16 @@ impl Link {
     /// # Errors
     /// A failing ledger.
     pub async fn protection(&self) -> Result<Protection, StoreError> {
-        let query = sqlx::query_scalar("SELECT max(backed_up_at) FROM replica_state");
-        let backed_up_at = query.fetch_one(&self.readers[Database::Ledger as usize]).await?;
+        let query = sqlx::query_as(
+            "SELECT backed_up_at, backed_up_to FROM replica_state WHERE backed_up_at IS NOT NULL",
+        );
+        let backup = query.fetch_optional(&self.readers[Database::Ledger as usize]).await?;
+        let backup = backup.map(|(at, segment)| LastBackup { at, segment });
         let ticket = self.commits.borrow().ticket;
         let progress = self.progress.borrow();
         let since = progress.caught_up.filter(|_| progress.stored < ticket);
-        Ok(Protection { backed_up_at, lag: since.map_or(Duration::ZERO, |it| it.elapsed()) })
+        let is_broken = backup.is_some_and(|it| progress.damaged > it.segment);
+        Ok(Protection { backup, is_broken, lag: since.map_or(Duration::ZERO, |it| it.elapsed()) })
     }
 }
 
@@ -294,6 +304,30 @@ impl Link {
     /// Begins an outage, during which writes are refused, or ends it.
     pub fn report_outage(&self, cause: Option<String>) {
         self.progress.send_modify(|it| it.outage = cause.map(|cause| Outage(cause.into())));
+    }
+
+    /// Reports a segment that is missing or damaged, or with 0 that none is known.
+    pub fn report_damage(&self, segment: u64) {
+        self.progress.send_modify(|it| it.damaged = segment);
+    }
+
+    /// Has what a backup queued shipped too. This process does not otherwise learn of it before its own next write.
+    ///
+    /// # Errors
+    /// A failing database.
+    pub async fn look_for_records(&self) -> Result<(), StoreError> {
+        for (at, reader) in self.readers.iter().enumerate() {
+            let last = sqlx::query_scalar("SELECT coalesce(max(sequence), 0) FROM replica_state");
+            let last: u64 = last.fetch_one(reader).await?;
+            self.commits.send_if_modified(|it| {
+                let is_new = last > it.begun[at];
+                if is_new {
+                    (it.begun[at], it.ticket) = (last, it.ticket + 1);
+                }
+                is_new
+            });
+        }
+        Ok(())
     }
 
     /// Returns once there is an outage.

@@ -9,6 +9,7 @@ use zeroize::Zeroizing;
 use super::{
     Database, Files, KeyPair, Queued, Sequences,
     record::{Change, Record},
+    signed,
 };
 use crate::{
     db::{self, Value},
@@ -106,7 +107,7 @@ impl Replay {
         let target = &mut self.targets[queued.database as usize];
         let mut cursor = target.pending.as_ref().unwrap_or(&target.committed).clone();
         if queued.sequence <= cursor.sequence {
-            return Ok(());
+            return target.require_same(queued).await;
         }
         if queued.sequence != cursor.sequence + 1 {
             return Err(ReplayError::Broken("transactions are missing before it".to_owned()));
@@ -179,6 +180,17 @@ impl Target {
             self.committed = pending;
         }
         Ok(())
+    }
+
+    /// A backup can hold transactions that were never shipped. A restore from an earlier one reuses their numbers.
+    async fn require_same(&mut self, shipped: &Queued) -> Result<(), ReplayError> {
+        let other = sqlx::query("SELECT 1 FROM replica_queue WHERE sequence = ? AND record <> ?");
+        let other = other.bind(signed(shipped.sequence)).bind(&shipped.record);
+        if other.fetch_optional(&mut *self.connection).await?.is_none() {
+            return Ok(());
+        }
+        let reason = "the chain was continued from an earlier backup, so restore that one";
+        Err(ReplayError::Broken(reason.to_owned()))
     }
 
     /// An upgrade comes between two runs of the service, and so after everything that the earlier one wrote.

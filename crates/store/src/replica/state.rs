@@ -20,15 +20,23 @@ pub struct Position {
     pub segment: u64,
     /// The public keys for which new records are encrypted.
     pub recipients: [Option<Vec<u8>>; 2],
-    /// When a sound backup last joined the chain, Unix seconds.
-    pub backed_up_at: Option<i64>,
+    pub backup: Option<LastBackup>,
+}
+
+/// The last sound backup that joined a chain. Without one, nothing can be restored from the replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LastBackup {
+    /// Unix seconds.
+    pub at: i64,
+    /// A restore needs the segments after this one.
+    pub segment: u64,
 }
 
 impl Position {
     /// The start of a new chain.
     #[must_use]
     pub const fn start(chain: Uuid) -> Self {
-        Self { chain, sequences: [0; 2], segment: 0, recipients: [None, None], backed_up_at: None }
+        Self { chain, sequences: [0; 2], segment: 0, recipients: [None, None], backup: None }
     }
 
     /// Whether these keys decrypt what follows.
@@ -73,8 +81,9 @@ const WRITE: &str = "BEGIN IMMEDIATE";
 /// # Errors
 /// A failing database.
 pub async fn read(files: &Files) -> Result<Option<Position>, StoreError> {
-    type Row = (Vec<u8>, u64, u64, Option<Vec<u8>>, Option<i64>);
-    const SQL: &str = "SELECT chain, sequence, segment, recipient, backed_up_at FROM replica_state";
+    type Row = (Vec<u8>, u64, u64, Option<Vec<u8>>, Option<i64>, Option<u64>);
+    const SQL: &str =
+        "SELECT chain, sequence, segment, recipient, backed_up_at, backed_up_to FROM replica_state";
     let rows = on_both(files, READ, async |_, connection| {
         sqlx::query_as::<_, Row>(SQL).fetch_optional(connection).await
     });
@@ -87,7 +96,7 @@ pub async fn read(files: &Files) -> Result<Option<Position>, StoreError> {
         sequences: [ledger.1, keyring.1],
         segment: ledger.2.max(keyring.2),
         recipients: [ledger.3, keyring.3],
-        backed_up_at: ledger.4,
+        backup: ledger.4.zip(ledger.5).map(|(at, segment)| LastBackup { at, segment }),
     }))
 }
 
@@ -99,12 +108,13 @@ pub async fn write(files: &Files, position: Option<&Position>) -> Result<(), Sto
     let written = on_both(files, WRITE, async |database, connection| {
         sqlx::query("DELETE FROM replica_state").execute(&mut *connection).await?;
         let Some(position) = position else { return Ok(()) };
-        sqlx::query("INSERT INTO replica_state VALUES (?, ?, ?, ?, ?)")
+        sqlx::query("INSERT INTO replica_state VALUES (?, ?, ?, ?, ?, ?)")
             .bind(position.chain.as_bytes().as_slice())
             .bind(signed(position.sequences[database as usize]))
             .bind(signed(position.segment))
             .bind(&position.recipients[database as usize])
-            .bind(position.backed_up_at)
+            .bind(position.backup.map(|it| it.at))
+            .bind(position.backup.map(|it| signed(it.segment)))
             .execute(connection)
             .await
             .map(drop)
@@ -149,10 +159,18 @@ pub async fn hand_over(files: &Files, keys: &KeyPair) -> Result<(), StoreError> 
 ///
 /// # Errors
 /// A failing database.
-pub async fn note_backup(files: &Files, chain: Uuid, at: i64) -> Result<(), StoreError> {
+pub async fn note_backup(files: &Files, chain: Uuid, backup: LastBackup) -> Result<(), StoreError> {
     let noted = on_both(files, WRITE, async |_, connection| {
-        let update = sqlx::query("UPDATE replica_state SET backed_up_at = ? WHERE chain = ?");
-        update.bind(at).bind(chain.as_bytes().as_slice()).execute(connection).await.map(drop)
+        let update = sqlx::query(
+            "UPDATE replica_state SET backed_up_at = ?, backed_up_to = ? WHERE chain = ?",
+        );
+        update
+            .bind(backup.at)
+            .bind(signed(backup.segment))
+            .bind(chain.as_bytes().as_slice())
+            .execute(connection)
+            .await
+            .map(drop)
     });
     noted.await.map(drop)
 }

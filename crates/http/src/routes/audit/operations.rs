@@ -57,7 +57,7 @@ struct Health {
     /// Parts that are missing or do not work: `browser-module`, `name-model`, `tesseract` or `mail`. They do not affect the
     /// status. `attestry doctor` gives the next step for each.
     gaps: Vec<&'static str>,
-    /// On SQLite: `none`, `unprotected` until the replica's first backup, `stale` if its last backup is a week old, `failing`
+    /// On SQLite: `none`, `unprotected` until the replica's first backup, `stale` if its last backup is a week old, `broken` if it has lost data, `failing`
     /// or `ok`. Only `failing` affects the status.
     #[serde(skip_serializing_if = "Option::is_none")]
     replica: Option<&'static str>,

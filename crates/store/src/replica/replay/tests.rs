@@ -129,3 +129,16 @@ async fn a_gap_or_an_uncaptured_write_ends_the_replay_at_the_last_commit() {
     assert_eq!(replay.finish().await.unwrap().sequences, [0, 1]);
     assert_eq!(differing_tables(&scene.live[1], &scene.copy[1]).await.unwrap(), ["pending_steps"]);
 }
+
+#[tokio::test]
+async fn a_backup_with_a_transaction_that_the_chain_replaced_is_not_continued() {
+    let scene = Scene::new().await;
+    let live = scene.keyring(Database::Keyring.migrations()).await;
+    insert(&live, "never shipped").await;
+    let own = queued(&live).await.remove(0);
+    live.close().await;
+    let mut replay = Replay::open(&scene.live, Uuid::max(), [0, 1], &scene.keys).await.unwrap();
+    replay.apply(&own).await.unwrap();
+    let refused = replay.apply(&Queued { record: b"another".to_vec(), ..own }).await;
+    assert!(refused.unwrap_err().to_string().contains("an earlier backup"));
+}
