@@ -14,6 +14,7 @@ use std::{
 };
 
 use attestry_app::backends::BucketRole;
+use attestry_app::replica;
 use attestry_connectors::names;
 use attestry_platform::settings;
 use clap::{
@@ -193,8 +194,12 @@ fn from_file(file: &Path, options: &BTreeMap<String, Arg>) -> Result<Settings, S
 fn to_text(file: &Path, option: &Arg, value: &toml::Value) -> Result<OsString, String> {
     let is_switch = !option.get_action().takes_values();
     let parsed = option.get_value_parser().type_id();
-    let (is_path, is_string) =
-        (parsed == TypeId::of::<PathBuf>(), parsed == TypeId::of::<String>());
+    let is_replica_path = parsed == TypeId::of::<replica::Setting>()
+        && value
+            .as_str()
+            .is_none_or(|it| matches!(replica::Setting::parse(it), Ok(replica::Setting::At(_))));
+    let is_path = is_replica_path || parsed == TypeId::of::<PathBuf>();
+    let is_string = parsed == TypeId::of::<String>();
     match value {
         toml::Value::String(text) if is_path && !text.is_empty() && !text.contains("://") => {
             Ok(settings::beside(file, Path::new(text)).into_os_string())

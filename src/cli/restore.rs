@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use attestry_app::replica::Setting;
 use attestry_app::restore::{Replayed, Request, Store, drill, restore};
 use attestry_service::recovery::Recovered;
 
@@ -131,6 +132,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     }
     let may_be_lost =
         if is_complete { Vec::new() } else { super::restore_losses::show(&restored, output) };
+    if restored.backup.is_some() && matches!(arguments.storage.replica(), Setting::Off) {
+        output.caution("If the old replica turns up again, delete it. It does not know of this restore, and restoring from it would fork the log.");
+    }
     output.line("Start the service with the same storage options.");
     let mut json = serde_json::json!(restored);
     json["may_be_lost"] = may_be_lost.into();

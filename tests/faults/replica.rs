@@ -3,6 +3,7 @@
 use std::{
     fs,
     path::{Path, PathBuf},
+    sync::atomic::Ordering,
 };
 
 use attestry_store::replica::{Database, KeyPair, Queued, Replay};
@@ -14,7 +15,7 @@ use super::{
     site::{Engine, ReplicaKind, Site, Stores},
 };
 use crate::{
-    cli::support::{DONE, REFUSED, Run, USAGE, attestry, finish, names},
+    cli::support::{DONE, REFUSED, Run, SERVICE, USAGE, attestry, finish, names},
     support::{
         directory::copy_tree,
         fake_s3::Refusal,
@@ -94,6 +95,8 @@ async fn the_service_says_when_it_is_protected_and_a_forgotten_option_is_refused
     fails(bare(&site, &restore, &[]), USAGE, "Name it with --replica");
     fails(bare(&site, &restore, &["--replica", &site.at("typo")]), USAGE, "does not exist");
     fails(bare(&site, &SERVE, &["--data", &data]), USAGE, "--replica none");
+    fs::write(site.at("a.toml"), "replica = \"typo\"\n").unwrap();
+    fails(bare(&site, &restore, &["--config", &site.at("a.toml")]), USAGE, &site.at("typo"));
     fails(
         bare(&site, &SERVE, &["--data", &data, "--replica", &from]),
         USAGE,
@@ -108,7 +111,7 @@ async fn the_service_says_when_it_is_protected_and_a_forgotten_option_is_refused
     assert!(!Path::new(&new).exists() && !Path::new(&site.at("typo")).exists());
     fs::rename(&replica, site.at("away")).unwrap();
     fs::create_dir(&replica).unwrap();
-    fails(site.run(&SERVE), USAGE, "Mount its disk");
+    fails(site.run(&SERVE), SERVICE, "Mount its disk");
     fs::rename(site.at("away"), &replica).unwrap();
 
     // A replica that was ended must not pass for the whole history.
@@ -175,14 +178,24 @@ async fn a_restore_fences_the_old_machine_and_keeps_what_was_never_logged() {
     assert!(restored["replica"]["entries"].as_u64() > Some(2), "{restored}");
     assert_eq!(health(&site).await["replica"], "ok");
     site.client.enroll(&crate::api::support::Member::new(), code.as_str().unwrap()).await;
+    let path = format!("/api/v1/submissions/{}", site.cast.cleared[1].id);
+    site.client.clock_ahead.store(-20, Ordering::SeqCst);
+    let replayed = site.client.get(path).by(&site.cast.owner).send().await.status(401).json();
+    assert!(
+        replayed["detail"].as_str().unwrap().contains("before the service was restored"),
+        "{replayed}"
+    );
+    site.client.clock_ahead.store(0, Ordering::SeqCst);
     observer.check_reads(&site).await;
     assert!(
         site.is_erased(site.cast.doomed[0].0).await && observer.check_release(&site, "0").await
     );
     site.kill_all();
 
-    let old = ["--data", &site.at("old/data"), "--replica", &site.at("replica")];
-    fails(finish(site.bare_command(0, &[&SERVE[..], &old].concat())), REFUSED, "another copy");
+    for replica in [site.at("replica"), "none".to_owned(), site.at("elsewhere")] {
+        let old = ["--data", &site.at("old/data"), "--replica", &replica];
+        fails(finish(site.bare_command(0, &[&SERVE[..], &old].concat())), REFUSED, "another copy");
+    }
     // The same backup reaches across the first restore, and across the new machine's keys.
     site.start_node(0);
     site.ask(0);

@@ -15,10 +15,13 @@ use crate::{
     support::replica::{Place, Rehearsal},
 };
 
+/// A history with an erasure.
+const SEED: u64 = 202;
+
 #[tokio::test]
 async fn a_restore_after_any_step_has_every_table_and_file() {
     engine::stay_on_sqlite();
-    let seen = run_with(1423, 24, FormatVersion::LATEST, Losses::AfterEachStep).await;
+    let seen = run_with(SEED, 24, FormatVersion::LATEST, Losses::AfterEachStep).await;
     assert!(
         seen.is_superset(&BTreeSet::from(["a lost machine", "an erased submission"])),
         "{seen:?}"

@@ -28,6 +28,8 @@ use crate::{
 const OWNER: &str = "owner";
 const CHAINS: &str = "chains";
 const HEAD: &str = "head";
+/// Stands for no head, since the service may not be allowed to delete one.
+const ENDED: Head = Head { chain: Uuid::nil(), segment: 0 };
 /// Keeps directories small.
 const SEGMENTS_PER_FOLDER: u64 = 10_000;
 /// A segment has at least one whole transaction, which SQLite limits to about this size.
@@ -76,7 +78,10 @@ impl Archive {
 
     pub async fn claim(&self) -> Result<(), Failure> {
         if let Some(bucket) = self.place.bucket() {
-            bucket.check_conditions().await.map_err(Failure::usage)?;
+            let checked = bucket.check_conditions().await;
+            checked.map_err(|error| {
+                Failure::usage(error.to_string().replace("the guard", "a replica"))
+            })?;
         }
         self.transfer(&self.signers).await
     }
@@ -142,7 +147,10 @@ impl Archive {
     }
 
     pub async fn head(&self) -> Result<Found<Head>, Failure> {
-        self.read(HEAD, |bytes| Head::verified(bytes, &self.signers.service.public_key())).await
+        let head = self
+            .read(HEAD, |bytes| Head::verified(bytes, &self.signers.service.public_key()))
+            .await?;
+        Ok(if matches!(head, Found::Sound(ENDED)) { Found::Missing } else { head })
     }
 
     pub async fn write_head(&self, head: Head) -> Result<(), Failure> {
@@ -152,7 +160,7 @@ impl Archive {
 
     /// Makes sure that no restore takes the current chain for the whole history.
     pub async fn end_chain(&self) -> Result<(), Failure> {
-        self.place.delete(HEAD).await
+        self.write_head(ENDED).await
     }
 
     pub async fn segment(

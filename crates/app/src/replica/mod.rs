@@ -13,7 +13,7 @@ mod shipper;
 
 use std::sync::Arc;
 
-use attestry_client::failure::Failure;
+use attestry_client::failure::{Failure, REFUSED, USAGE};
 use attestry_log::guard::{DirectoryLock, Guard};
 use attestry_platform::{
     entropy::{OsEntropy, random_uuid},
@@ -56,12 +56,21 @@ impl Replica {
         keyring: &SqliteKeyring,
     ) -> Result<Self, Failure> {
         let is_recorded = setting::recorded(storage)?.is_some_and(|it| it == location);
-        let archive = Arc::new(Archive::open(location, backends, signers, !is_recorded)?);
-        let found = locate(storage, &archive, is_recorded).await?;
+        // The known place may only be unmounted, so a supervisor should try again.
+        let retried = |failure: Failure| {
+            if is_recorded && failure.code() == USAGE { Failure::service(failure) } else { failure }
+        };
+        let archive =
+            Arc::new(Archive::open(location, backends, signers, !is_recorded).map_err(retried)?);
+        let found = locate(storage, &archive, is_recorded).await.map_err(retried)?;
+        if !is_recorded {
+            // Also if its files were copied here: the original would otherwise look complete.
+            mark_ended(storage, backends, signers).await?;
+        }
         let lock = archive.lock()?;
         let (position, tail) = match found {
             Some(found) => found,
-            None => (begin_chain(storage, backends, &archive, signers).await?, Tail::EMPTY),
+            None => (begin_chain(storage, &archive).await?, Tail::EMPTY),
         };
         setting::record(storage, Some(location))?;
         if archive.place.shares_disk_with(&storage.data) {
@@ -140,22 +149,28 @@ pub(crate) async fn locate(
     }
 }
 
-async fn begin_chain(
-    storage: &Storage,
-    backends: &Backends,
-    archive: &Archive,
-    signers: &LogSigners,
-) -> Result<Position, Failure> {
+async fn begin_chain(storage: &Storage, archive: &Archive) -> Result<Position, Failure> {
     archive.claim().await?;
-    end(storage, backends, signers).await?;
+    state::leave(&storage.databases()).await.map_err(Failure::service)?;
     let position = Position::start(random_uuid(&OsEntropy));
     archive.write_head(Head { chain: position.chain, segment: 0 }).await?;
     state::write(&storage.databases(), Some(&position)).await.map_err(Failure::service)?;
     Ok(position)
 }
 
-/// Takes the data directory out of its chain, and marks that chain as ended if its place can still be reached.
+/// Takes the data directory out of its chain.
 pub(crate) async fn end(
+    storage: &Storage,
+    backends: &Backends,
+    signers: &LogSigners,
+) -> Result<(), Failure> {
+    mark_ended(storage, backends, signers).await?;
+    state::leave(&storage.databases()).await.map_err(Failure::service)?;
+    setting::record(storage, None)
+}
+
+/// Marks the replica that the data directory has used as ended, if it can still be reached.
+async fn mark_ended(
     storage: &Storage,
     backends: &Backends,
     signers: &LogSigners,
@@ -164,15 +179,17 @@ pub(crate) async fn end(
     if let Some(location) = setting::recorded(storage)?.filter(|_| position.is_some()) {
         let end_chain = async {
             let archive = Archive::open(&location, backends, signers, false)?;
-            // An outdated copy of the data must not end the chain of the current one.
-            let _lock = archive.lock()?;
+            // An outdated copy of the data must neither end the chain nor go on without it.
             locate(storage, &archive, true).await?;
+            let _lock = archive.lock()?;
             archive.end_chain().await
         };
         if let Err(failure) = end_chain.await {
+            if failure.code() == REFUSED {
+                return Err(failure);
+            }
             tracing::warn!(%failure, "the replica in {location} was not marked as ended. Never restore from it; take a backup now");
         }
     }
-    state::leave(&storage.databases()).await.map_err(Failure::service)?;
-    setting::record(storage, None)
+    Ok(())
 }

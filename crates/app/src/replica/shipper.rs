@@ -66,8 +66,7 @@ async fn tail_at(archive: &Archive, chain: Uuid, segment: u64) -> Result<Tail, F
 
 pub(super) fn superseded(archive: &Archive) -> Failure {
     Failure::refused(format!(
-        "the replica {archive} was written from another copy of this log's data, so this copy may be outdated. Use \
-         the other copy, or restore from the replica. If this copy is the current one, give --replica an empty place"
+        "the replica {archive} was written from another copy of this log's data, so this copy is outdated, and serving it would fork the log. Use the other copy, or restore from the replica"
     ))
 }
 

@@ -16,7 +16,7 @@ mod succeed;
 
 use std::sync::Arc;
 
-use attestry_client::failure::Failure;
+use attestry_client::failure::{Failure, REFUSED};
 use attestry_log::guard::{DirectoryLock, Guard, GuardError};
 use attestry_platform::keys::LogSigners;
 use attestry_proof::payload::succession::Succession;
@@ -34,7 +34,7 @@ use super::{
     fsck::fsck_unguarded,
     stores::Stores,
 };
-use crate::config::Storage;
+use crate::{config::Storage, replica::setting};
 
 /// The operator's options.
 pub struct Request<'a> {
@@ -88,7 +88,11 @@ pub async fn restore(request: &Request<'_>, backends: Backends) -> Result<Restor
     let mut stores = stores.map_err(Failure::service)?;
     let restored = succeed::run(request, &backends, &mut stores, &mut progress).await;
     stores.close().await;
-    let restored = restored?;
+    let restored = restored.map_err(|failure| match setting::recorded(storage) {
+Ok(Some(replica)) if progress.backup.is_none() && request.successor.is_none() && failure.code() == REFUSED => Failure::refused(format!(
+"{failure}\nThis log has a replica, which may have everything. Try that first: restore into an empty directory with --from, --keys-from and --replica {replica}")),
+_ => failure,
+})?;
     let is_whole =
         restored.replica.as_ref().map_or(restored.backup.is_none(), Replayed::is_complete);
     if !is_whole || !is_sqlite || restored.succession.is_some() {

@@ -74,7 +74,9 @@ pub(super) async fn follow(
     let promised = match head {
         Found::Sound(head) if head.chain == start.chain => Ok(head.segment),
         Found::Sound(_) => Err("the service began a new chain there after this backup"),
-        Found::Missing => Err("its head is missing, as after --replica none or a succession"),
+        Found::Missing => {
+            Err("its head is missing, or was ended by --replica none or a succession")
+        }
         Found::Damaged => Err("its head is damaged, or is signed with other keys"),
     };
     let replay = Replay::open(&storage.databases(), start.chain, start.sequences, keys).await;
