@@ -73,9 +73,9 @@ groups:
         annotations:
           summary: "No backup has succeeded for over a day, so no expired keys were deleted either. See docs/operations/backup-and-restore.md."
 
-      # A replica that fails raises AttestryDependencyDown. Remove "none" if you run SQLite without a replica on purpose.
+      # A replica that fails raises AttestryDependencyDown. Remove this rule if you run SQLite without a replica on purpose.
       - alert: AttestryReplicaUnprotected
-        expr: attestry_replica_state{state=~"none|unprotected|stale|broken"} == 1
+        expr: attestry_replica_state == 1 unless on (instance) (attestry_replica_state{state="ok"} == 1 or attestry_replica_state{state="failing"} == 1)
         for: 1h
         labels: { severity: warning }
         annotations:

@@ -136,7 +136,7 @@ async fn during_an_outage_writes_are_refused_with_the_cause_and_then_resume() {
         let before = site.get("/health").await.json()["entries"].clone();
         site.break_replica(Some(Refusal::Acknowledgments));
         let invite =
-            site.client.post("/api/v1/invitations").json(&json!({ "program": "pilot", "roles": ["contractor"], "name": "Nia", "email": "nia@example.org" }));
+            site.client.post("/api/v1/invitations").json(&json!({ "program": "pilot", "roles": ["contractor"], "person": { "name": "Nia", "email": "nia@example.org" } }));
         let refused = [
             site.register(&site.withdrawal(item), &site.cast.owner).await,
             site.upload().await,
@@ -168,7 +168,7 @@ async fn a_restore_fences_the_old_machine_and_keeps_what_was_never_logged() {
     let (mut site, mut observer) = replicated(ReplicaKind::Directory).await;
     assert!(observer.withdraw(&site, site.cast.cleared[0]).await);
     site.erase(site.cast.doomed[0]).await;
-    let invite = site.client.post("/api/v1/invitations").json(&json!({ "program": "pilot", "roles": ["contractor"], "name": "Nia", "email": "nia@example.org" }));
+    let invite = site.client.post("/api/v1/invitations").json(&json!({ "program": "pilot", "roles": ["contractor"], "person": { "name": "Nia", "email": "nia@example.org" } }));
     let code = invite.by(&site.cast.admin).send().await.status(201).json()["code"].clone();
     site.kill_all();
     for name in ["data", "data.guard"] {

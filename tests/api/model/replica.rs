@@ -16,12 +16,12 @@ use crate::{
 };
 
 /// A history with an erasure.
-const SEED: u64 = 202;
+const SEED: u64 = 200;
 
 #[tokio::test]
 async fn a_restore_after_any_step_has_every_table_and_file() {
     engine::stay_on_sqlite();
-    let seen = run_with(SEED, 24, FormatVersion::LATEST, Losses::AfterEachStep).await;
+    let seen = run_with(SEED, 30, FormatVersion::LATEST, Losses::AfterEachStep).await;
     assert!(
         seen.is_superset(&BTreeSet::from(["a lost machine", "an erased submission"])),
         "{seen:?}"

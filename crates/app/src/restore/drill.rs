@@ -131,12 +131,12 @@ async fn compare(
     for (one, other) in storages[0].databases().iter().zip(&storages[1].databases()) {
         tables.extend(differing_tables(one, other).await.map_err(Failure::service)?);
     }
-    if !is_reached && !tables.is_empty() {
-        return Ok(Some(format!(
-            "The replica lacks changes that the backup {later} has. The service ships them once it runs and can reach the replica."
-        )));
-    }
+    let cause = if is_reached {
+        "Something changed the database outside Attestry, or Attestry has a fault"
+    } else {
+        "The replica may only lack the last changes before that backup; run the drill again once the service has shipped them"
+    };
     Ok((!tables.is_empty()).then(|| {
-        format!("The backup {earlier} and the replica do not give the backup {later}. These tables differ: {}. Something changed the database outside Attestry, or Attestry has a fault.", tables.join(", "))
+        format!("The backup {earlier} and the replica do not give the backup {later}. These tables differ: {}. {cause}.", tables.join(", "))
     }))
 }

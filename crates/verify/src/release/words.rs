@@ -63,7 +63,8 @@ impl Words {
             self.followed.insert(*submission, *word);
             let left_out = word.taken_back(release.purpose, LeafIndex(release.judged_at));
             let came_after = word.is_cleared_before(release.purpose, came_at);
-            let disposition = followed.disposition(*submission, release.purpose, release.judged_at);
+            let disposition =
+                followed.logged_disposition(*submission, release.purpose, release.judged_at);
             let word = Word {
                 index: LeafIndex(word.index),
                 status: word.status,
