@@ -18,6 +18,7 @@ use attestry_log::guard::{DirectoryLock, Guard};
 use attestry_platform::{
     entropy::{OsEntropy, random_uuid},
     keys::LogSigners,
+    thread::OwnThread,
 };
 use attestry_store::{
     ledger::Ledger as _,
@@ -28,7 +29,7 @@ use attestry_store::{
     sqlite::{keyring::SqliteKeyring, ledger::SqliteLedger},
 };
 use object_store::ObjectStore;
-use tokio::task::JoinHandle;
+use tokio::sync::oneshot;
 
 pub use self::setting::Setting;
 use self::{
@@ -41,7 +42,9 @@ use crate::{backends::Backends, config::Storage};
 /// A replica that this process is writing. Dropping it stops the shipping.
 pub struct Replica {
     shipper: Arc<Shipper>,
-    task: JoinHandle<()>,
+    thread: OwnThread,
+    /// Dropped to stop that thread.
+    stop: oneshot::Sender<()>,
     _lock: Option<DirectoryLock>,
 }
 
@@ -82,12 +85,15 @@ impl Replica {
         let shipper = Arc::new(Shipper::new(link, archive, position.chain, tail));
         shipper.recover().await?;
         let (running, ledger) = (Arc::clone(&shipper), Arc::clone(ledger));
-        let task = tokio::spawn(async move {
-            running.run().await;
-            // This process would serve outdated statuses.
-            ledger.fence().inspect(|fence| fence.report_rival());
+        let (stop, stopped) = oneshot::channel();
+        let thread = OwnThread::run("shipper", async move {
+            tokio::select! {
+            // Another writer has the chain, so this process would serve outdated statuses.
+            _ = running.run() => _ = ledger.fence().inspect(|fence| fence.report_rival()),
+            _ = stopped => {}
+            }
         });
-        Ok(Self { shipper, task, _lock: lock })
+        Ok(Self { shipper, thread: thread.map_err(Failure::service)?, stop, _lock: lock })
     }
 
     /// The guard, with its journals replicated.
@@ -107,18 +113,12 @@ impl Replica {
     }
 
     /// Ships what is left. If that fails, it stays queued for the next start.
-    pub async fn close(mut self) {
+    pub async fn close(self) {
         if let Err(outage) = self.shipper.link.flush_and_mark().await {
             tracing::warn!(%outage, "the last changes will be replicated at the next start");
         }
-        self.task.abort();
-        let _aborted = (&mut self.task).await;
-    }
-}
-
-impl Drop for Replica {
-    fn drop(&mut self) {
-        self.task.abort();
+        drop(self.stop);
+        self.thread.ended().await;
     }
 }
 
