@@ -21,6 +21,7 @@ use attestry_platform::{
     thread::OwnThread,
 };
 use attestry_store::{
+    fence::Fence,
     ledger::Ledger as _,
     replica::{
         Link,
@@ -89,7 +90,7 @@ impl Replica {
         let thread = OwnThread::run("shipper", async move {
             tokio::select! {
             // Another writer has the chain, so this process would serve outdated statuses.
-            _ = running.run() => _ = ledger.fence().inspect(|fence| fence.report_rival()),
+            _ = running.run() => ledger.fence().into_iter().for_each(Fence::report_rival),
             _ = stopped => {}
             }
         });
