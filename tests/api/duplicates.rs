@@ -302,6 +302,9 @@ async fn a_takedown_bans_the_work_and_not_what_every_repository_has() {
     let elsewhere = it.server().person_in("main", &["legal"], "far@example.org").await;
     it.lift(ben, MEMO).await.status(403);
     it.lift(&elsewhere, MEMO).await.status(404);
+    let everywhere = it.server().person_in("operations", &["legal"], "op@example.org").await;
+    let refused = it.lift(&everywhere, MEMO).await.status(403).json();
+    assert!(refused["detail"].as_str().unwrap().contains("officer of that program"), "{refused}");
     it.lift(&office.scene.first, HOOK.1).await.status(404);
     it.lift(&office.scene.first, MEMO).await.status(201);
     assert!(office.is_cleared(&it.accepted(ben, ("repo/memo.txt", MEMO)).await).await);
@@ -309,6 +312,25 @@ async fn a_takedown_bans_the_work_and_not_what_every_repository_has() {
     let custody = it.server().get(custody).by(&office.scene.first).send().await.status(200).json();
     assert!(custody.to_string().contains("It is a public template."), "{custody}");
     fsck(it.office.scene.server).await;
+}
+
+#[tokio::test]
+async fn a_file_whose_ban_is_lifted_is_refused_only_where_it_was_erased() {
+    let it = Rivals::new().await;
+    let Rivals { office, ann, .. } = &it;
+    let work = it.accepted(ann, ("repo/memo.txt", MEMO)).await;
+    it.erase(&[format!("{} {}", work.id, Hash::of(MEMO))]).await;
+    let refusal = async || {
+        let path = format!("/api/v1/submissions/{}/files/{}", work.id, Hash::of(MEMO));
+        let answer = it.server().put(path).body(MEMO).by(ann).send().await;
+        let problem = answer.refused((409, "file-erased", "File was erased"));
+        problem["detail"].as_str().unwrap().to_owned()
+    };
+    assert!(refusal().await.contains("banned"));
+    it.lift(&office.scene.first, MEMO).await.status(201);
+    let detail = refusal().await;
+    assert!(detail.contains("a new submission") && !detail.contains("banned"), "{detail}");
+    it.offer(ann, ("repo/memo.txt", MEMO)).await.unwrap();
 }
 
 #[tokio::test]

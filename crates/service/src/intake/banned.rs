@@ -53,10 +53,8 @@ impl IntakeService {
     }
 
     /// A ban of format version 1 does not apply to a common file: it was put on everything in a submission.
-    pub(crate) async fn banned(
-        &self,
-        files: &[(Hash, bool)],
-    ) -> Result<BTreeSet<Hash>, ServiceError> {
+    #[boxed]
+    pub async fn banned(&self, files: &[(Hash, bool)]) -> Result<BTreeSet<Hash>, ServiceError> {
         let digests: Vec<Hash> = files.iter().map(|(file, _)| *file).collect();
         let fingerprints = self.file_fingerprints(&digests).await?;
         let bans = self.bans(&fingerprints).await?.into_iter();

@@ -208,7 +208,8 @@ async fn receive(
         }
     }
     app.service.intake.prepare_submission(&caller.key, Action::Upload, id).await?;
-    app.service.legal.refuse_erased_here(id, &[sha256]).await?;
+    let checked = app.service.legal.refuse_erased_here(id, &[sha256]).await;
+    explain_erased(&app.service, checked).await?;
     let mut state = match sending.size {
         Some(size) => vault.begin_upload(id, sha256, size).await?,
         None => vault.upload_state(id, sha256).await?.ok_or(UploadError::NotOpen)?,
@@ -229,7 +230,8 @@ async fn receive(
             let service = Arc::clone(&app.service);
             let completed = async move {
                 service.vault().complete_upload(id, sha256).await?;
-                service.legal.take_back_erased(id, &[sha256]).await.map_err(Problem::from)
+                let checked = service.legal.take_back_erased(id, &[sha256]).await;
+                explain_erased(&service, checked).await
             };
             to_the_end(completed).await?;
             state = vault.upload_state(id, sha256).await?.ok_or(UploadError::NotOpen)?;
@@ -238,6 +240,25 @@ async fn receive(
     let stored = matches!(state, UploadState::Stored { .. });
     let status = if stored { StatusCode::CREATED } else { StatusCode::NO_CONTENT };
     Ok((status, state_headers(state)).into_response())
+}
+
+/// A submission never takes back a file that was erased from it, banned or not. [`ServiceError::FileErased`] speaks only
+/// of the ban.
+async fn explain_erased(
+    service: &Service,
+    checked: Result<(), ServiceError>,
+) -> Result<(), Problem> {
+    let Err(ServiceError::FileErased { sha256 }) = checked else {
+        return checked.map_err(Problem::from);
+    };
+    if !service.intake.banned(&[(sha256, false)]).await?.is_empty() {
+        return Err(ServiceError::FileErased { sha256 }.into());
+    }
+    let detail = format!(
+        "the file {sha256} was erased from this submission and cannot be added to it again. Leave it out, or submit it \
+         in a new submission"
+    );
+    Err(Problem::new(StatusCode::CONFLICT, "file-erased", "File was erased", detail))
 }
 
 fn header_digest(headers: &HeaderMap) -> Option<Hash> {
@@ -301,11 +322,13 @@ async fn upload_many(
         .await?;
     app.service.intake.prepare_submission(&caller.key, Action::Upload, id).await?;
     let digests: Vec<Hash> = files.iter().map(|(sha256, _)| *sha256).collect();
-    app.service.legal.refuse_erased_here(id, &digests).await?;
+    let checked = app.service.legal.refuse_erased_here(id, &digests).await;
+    explain_erased(&app.service, checked).await?;
     let service = Arc::clone(&app.service);
     let stored = async move {
         let new = service.vault().put_many(id, files).await?;
-        service.legal.take_back_erased(id, &digests).await?;
+        let checked = service.legal.take_back_erased(id, &digests).await;
+        explain_erased(&service, checked).await?;
         Ok::<_, Problem>(new)
     };
     let new = to_the_end(stored).await?;

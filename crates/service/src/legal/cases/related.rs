@@ -172,6 +172,10 @@ impl LegalService {
         }
         let record = match case.filter(|_| programs.len() <= 1) {
             Some(case) => match self.case_for(caller, case).await {
+                Err(ServiceError::NotFound { .. }) if self.kernel.handles_all_programs(caller) => {
+                    let says = "a case of another program banned this file, so a legal officer of that program must lift the ban";
+                    return Err(refusal("lift-by-its-program", says));
+                }
                 Err(ServiceError::NotFound { .. }) => return Err(elsewhere()),
                 record => record?.id,
             },
