@@ -1,9 +1,19 @@
 //! What a statement about a submission does to it. The store carries a [`Change`] out in the statement's transaction.
 
-use attestry_proof::payload::withdrawal::Purpose;
+use attestry_proof::payload::withdrawal::{Erasure, Purpose, Scope, Withdrawal};
 
 /// Every purpose. A set of purposes has one bit for each, in the order of [`Purpose::ALL`].
 pub const ALL_PURPOSES: u8 = (1 << Purpose::ALL.len()) - 1;
+
+/// The purposes whose clearance a withdrawal ends. A request for erasure ends all, whichever purposes it names.
+#[doc(hidden)]
+#[must_use]
+pub fn purposes_ended_by(withdrawal: &Withdrawal) -> &[Purpose] {
+    match &withdrawal.scope {
+        Scope::Purposes(named) if withdrawal.erasure == Erasure::NotRequested => named.as_slice(),
+        _ => Purpose::ALL,
+    }
+}
 
 /// A statement, as far as it changes a submission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,7 +30,7 @@ pub enum Event {
     Cleared(u8),
     /// The service refused that.
     Refused(u8),
-    /// The contractor withdrew consent to these purposes.
+    /// The contractor ended the use for these purposes, without withdrawing the whole submission.
     Narrowed(u8),
     /// The contractor withdrew the whole submission.
     Withdrawn,

@@ -13,7 +13,10 @@ mod rules;
 mod status;
 
 #[doc(hidden)]
-pub use self::rules::{Lifecycle, Obstacle};
+pub use self::{
+    change::purposes_ended_by,
+    rules::{Lifecycle, Obstacle},
+};
 pub use self::{
     change::{ALL_PURPOSES, Change, Decision, Event},
     copies::{Released, Restriction, Version, narrowed, recalls, restriction},

@@ -34,6 +34,12 @@ impl Lifecycle {
         self.0.is_complete && !self.0.is_cleared && !self.is_final()
     }
 
+    /// Adds a request for erasure whose case is not open yet. The quarantine counts from the request.
+    #[must_use]
+    pub const fn with_erasure_request(self, awaits_case: bool) -> Self {
+        Self(Facts { is_quarantined: self.0.is_quarantined || awaits_case, ..self.0 })
+    }
+
     /// The complete facts.
     #[must_use]
     pub const fn with_consent(self, has_no_purpose: bool) -> Facts {

@@ -3,6 +3,7 @@
 
 use attestry::service::policies::Policies;
 use attestry_proof::{
+    format::FormatVersion,
     hash::Hash,
     payload::{
         Payload, StatementKind,
@@ -24,8 +25,9 @@ use crate::api::{
     reports::report,
     sessions::sign_in,
     support::{
-        MailServer, Member, Receiver, Step, Work, acknowledges, case_approval, courier, fsck, hold,
-        hold_on, hold_release, hold_telling, hold_under, purged, review, used,
+        Draft, MailServer, Member, Receiver, Step, Work, acknowledges, case_approval, courier,
+        fsck, hold, hold_on, hold_release, hold_telling, hold_under, purged, review, used,
+        withdrawal,
     },
     takedown::matter_id,
 };
@@ -220,6 +222,51 @@ async fn withdrawing_the_purpose_recalls_and_a_hold_defers_that_too() {
     taken.release_hold(hold).await;
     taken.becomes(held, Some(Recalled)).await;
     is_called(&mut hook, "release.recalled", &[held.id]).await;
+    fsck(taken.officers.server).await;
+}
+
+#[tokio::test]
+async fn a_request_for_erasure_recalls_every_purpose_before_its_case_is_open() {
+    for format in [FormatVersion::EARLIEST, FormatVersion::LATEST] {
+        Box::pin(request_erasure_with_one_purpose(format)).await;
+    }
+}
+
+async fn request_erasure_with_one_purpose(format: FormatVersion) {
+    let taken = Taken::on(clock::start_at(format).await).await;
+    let Taken { officers, lab, works: [gone, kept], .. } = &taken;
+    let (server, owner) = (taken.server(), &officers.owner);
+    let reviewer = server.person(&["reviewer"], "ruth@example.org").await;
+    for (work, erasure) in [(gone, "requested"), (kept, "not-requested")] {
+        let (policies, scope) =
+            (server.service.policies(), Scope::Purposes(vec![Purpose::Training]));
+        let payload = withdrawal(policies.clauses(), work.id, scope).to_bytes();
+        let draft = Draft::new(owner, work.id, payload, server.now());
+        server.send(&draft.edit("not-requested", erasure), owner).await.status(201);
+    }
+    assert!(officers.cases().await.is_empty(), "no background job has run");
+    if format == FormatVersion::LATEST {
+        assert_eq!((taken.in_log(gone).await, taken.in_log(kept).await), (Some(Recalled), None));
+    }
+
+    // Deciding again does not bring it back.
+    for (work, answer, status) in [(gone, 503, "quarantined"), (kept, 201, "cleared")] {
+        let path = format!("/api/v1/submissions/{}", work.id);
+        let clear = server.post(format!("{path}/clearance")).json(&json!({}));
+        clear.by(&reviewer).send().await.status(answer);
+        assert_eq!(server.get(path).by(owner).send().await.status(200).json()["status"], status);
+    }
+    let download = server.get("/api/v1/programs/pilot/releases/1.0/content").by(lab);
+    let files = super::files_of(&download.send().await.status(200).body);
+    let has = |work: &Work| files.keys().any(|name| name.contains(&work.id.to_string()));
+    assert_eq!((has(gone), has(kept)), (false, true));
+
+    // `fsck` agrees with the tables both before and after the case opens.
+    if format == FormatVersion::LATEST {
+        server.settle().await;
+        assert_eq!(officers.cases().await.len(), 1);
+        taken.becomes(gone, Some(Recalled)).await;
+    }
     fsck(taken.officers.server).await;
 }
 

@@ -70,6 +70,8 @@ struct Matter {
     damage: Option<ServiceError>,
     /// Whether it was done for an excluded organization.
     is_excluded: bool,
+    /// Whether its erasure is requested, and the case for that is not open yet.
+    awaits_case: bool,
 }
 
 impl ClearanceService {
@@ -95,6 +97,8 @@ impl ClearanceService {
             };
             let decided = if matter.is_excluded {
                 decided.and(Err(self.exclusion_refusal()))
+            } else if matter.awaits_case {
+                decided.and(Err(ServiceError::Busy))
             } else {
                 decided
             };
@@ -188,6 +192,7 @@ impl ClearanceService {
         let flags = flags::facts(&self.raised(&record, &about, &compared).await?);
         let (affected, is_partial) = (compared.affected, compared.is_partial);
         let is_excluded = Box::pin(self.is_excluded(&record, &about)).await?;
+        let awaits_case = self.kernel.awaits_erasure_case(submission, &about).await?;
         Ok(Matter {
             policy_version,
             record,
@@ -198,6 +203,7 @@ impl ClearanceService {
             is_partial,
             damage: compared.damage,
             is_excluded,
+            awaits_case,
         })
     }
 
@@ -252,6 +258,10 @@ impl ClearanceService {
         // Released tools replay each logged decision, and know of no exclusion. So the work waits, without a decision. A
         // clearance that a legal hold or a case only interrupted is not a new one.
         if matter.is_excluded && decision.cleared && !about.was_cleared(purpose) {
+            return Ok(None);
+        }
+        // The rules see a request for erasure only through its case, whose opening makes the decision due again.
+        if matter.awaits_case && decision.cleared {
             return Ok(None);
         }
         let now = self.kernel.clock.now();

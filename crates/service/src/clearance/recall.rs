@@ -93,8 +93,9 @@ impl ClearanceService {
             false => {
                 let about = self.kernel.statements_about(record.id).await?;
                 // The case of a request for erasure asks every recipient to delete, whichever purposes were withdrawn.
-                let is_requested = record.lifecycle().is_quarantined()
-                    && about.erasure_requested > record.last_attested;
+                let is_requested = about.erasure_requested > record.last_attested
+                    && (self.kernel.awaits_erasure_case(record.id, &about).await?
+                        || self.is_quarantined_now(record.id).await?);
                 Some(if is_requested { PurposeSet::default() } else { about.consented() })
             }
         };
@@ -114,6 +115,12 @@ impl ClearanceService {
             is_consented: consented.is_none_or(|set| set.contains(it.purpose)),
         };
         Ok(released.iter().map(now).collect())
+    }
+
+    /// Reads the submission again: its case may have opened just now, which must not interrupt the recall.
+    async fn is_quarantined_now(&self, submission: Uuid) -> Result<bool, ServiceError> {
+        let record = self.kernel.ledger.submission(submission).await?;
+        Ok(record.is_some_and(|it| it.lifecycle().is_quarantined()))
     }
 
     /// The releases that delivered an erased file of a submission; `None` if a takedown concerns more than that.

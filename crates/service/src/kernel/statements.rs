@@ -16,6 +16,7 @@ use attestry_proof::{
     manifest::Role as ManifestRole,
     payload::{
         Payload, StatementKind,
+        case::CaseState,
         clearance_facts::Recorded,
         effort::Effort,
         envelope::ManifestCommitment,
@@ -30,7 +31,10 @@ use attestry_proof::{
     },
     size::LeafIndex,
 };
-use attestry_store::ledger::{PurposeSet, SubmissionRecord};
+use attestry_store::{
+    ledger::{PurposeSet, SubmissionRecord},
+    legal::CaseRecord,
+};
 use uuid::Uuid;
 
 use super::Kernel;
@@ -308,9 +312,27 @@ impl Kernel {
         // A withdrawal is later than the attestations.
         let may_have_none =
             lifecycle.may_have_no_purpose() && Some(record.said) > record.last_attested;
-        let has_no_purpose = may_have_none
-            && self.statements_about(record.id).await?.last_purpose_withdrawn().is_some();
-        Ok(lifecycle.with_consent(has_no_purpose))
+        if !may_have_none {
+            return Ok(lifecycle.with_consent(false));
+        }
+        let about = self.statements_about(record.id).await?;
+        let awaits_case = self.awaits_erasure_case(record.id, &about).await?;
+        let has_no_purpose = about.last_purpose_withdrawn().is_some();
+        Ok(lifecycle.with_erasure_request(awaits_case).with_consent(has_no_purpose))
+    }
+
+    /// Whether the contractor requested erasure, and a background job has yet to open the case for that.
+    #[boxed]
+    pub(crate) async fn awaits_erasure_case(
+        &self,
+        submission: Uuid,
+        about: &StatementsAbout,
+    ) -> Result<bool, ServiceError> {
+        let Some(requested) = about.erasure_requested else { return Ok(false) };
+        let cases = self.ledger.inventory().withdrawal_cases(submission).await?;
+        // A request that an earlier case took up looks unanswered once that case has ended, but is not due.
+        Ok(!is_answered(requested, &cases)
+            && self.ledger.legal().withdrawn_without_case(u32::MAX).await?.contains(&submission))
     }
 
     /// Reads every statement about a submission.
@@ -358,6 +380,26 @@ impl Kernel {
             }
         }
     }
+}
+
+/// Whether one of a submission's withdrawal cases deals with the withdrawal at this position: it was opened later, or
+/// its officers will still decide, or are already erasing.
+pub(crate) fn is_answered(withdrawal: LeafIndex, cases: &[CaseRecord]) -> bool {
+    use CaseState as S;
+    cases.iter().any(|case| {
+        case.opened > withdrawal
+            || matches!(
+                case.state,
+                S::Received
+                    | S::Acknowledged
+                    | S::NeedsInfo
+                    | S::Triaged
+                    | S::Quarantined
+                    | S::Reviewing
+                    | S::Reopened
+                    | S::Remediating
+            )
+    })
 }
 
 /// A statement that counts.

@@ -308,7 +308,7 @@ impl Service {
         }
         let owned =
             Precondition::SubmissionOf { submission, owner, program, may_be_withdrawn: true };
-        Ok(Some((vec![owned], self.releases.effects_of_withdrawal(submission, &said.scope).await?)))
+        Ok(Some((vec![owned], self.releases.effects_of_withdrawal(submission, said).await?)))
     }
 
     /// Unlike a new hold, it may name submissions and custodians that the restore lost.

@@ -311,8 +311,7 @@ impl RegistrationService {
         }
         let effects = match payload {
             Payload::Withdrawal(said) => {
-                Box::pin(self.releases.effects_of_withdrawal(submission, &said.body().scope))
-                    .await?
+                Box::pin(self.releases.effects_of_withdrawal(submission, said.body())).await?
             }
             _ => {
                 Vec::from_iter(attested(payload).map(|kind| Effect::Attested { submission, kind }))

@@ -1,8 +1,9 @@
-//! Consent that is withdrawn for single purposes. No case follows, since the work stays for the others; whoever took it
-//! along for such a purpose is told, in the transaction of the withdrawal.
+//! Consent that is withdrawn for single purposes. Unless erasure is requested, the work stays for the others. Whoever
+//! downloaded it for a withdrawn purpose is told, in the transaction of the withdrawal.
 
+use attestry_lifecycle::purposes_ended_by;
 use attestry_policy::letters::Occasion;
-use attestry_proof::payload::withdrawal::{Purpose, Scope};
+use attestry_proof::payload::withdrawal::{Purpose, Scope, Withdrawal};
 use attestry_store::{ledger::Effect, notifications::outbox::OutboxChange};
 use uuid::Uuid;
 
@@ -17,13 +18,13 @@ impl ReleasesService {
     pub(crate) async fn effects_of_withdrawal(
         &self,
         submission: Uuid,
-        scope: &Scope,
+        withdrawal: &Withdrawal,
     ) -> Result<Vec<Effect>, ServiceError> {
-        let Scope::Purposes(purposes) = scope else {
+        let Scope::Purposes(purposes) = &withdrawal.scope else {
             return Ok(vec![Effect::Withdraw { submission, purposes: None }]);
         };
-        let withdraw =
-            Effect::Withdraw { submission, purposes: Some(purposes.iter().copied().collect()) };
+        let ended = purposes_ended_by(withdrawal).iter().copied().collect();
+        let withdraw = Effect::Withdraw { submission, purposes: Some(ended) };
         Ok(std::iter::once(withdraw)
             .chain(self.notices_of_narrowing(submission, purposes).await?)
             .collect())

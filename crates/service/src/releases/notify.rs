@@ -306,18 +306,24 @@ impl ReleasesService {
         let Some(record) = self.kernel.ledger.submission(submission).await? else {
             return Ok(true);
         };
-        let has_case = self.kernel.ledger.legal().matters_on(submission).await?.open_cases > 0;
+        let has_case = self.has_open_case(submission).await?;
         // A hold has suspended what was recalled before, and its case is long closed.
         let resumes = status.is_some_and(SubmissionStatus::is_final);
         if has_case || (record.lifecycle().is_final() && !resumes) {
             return Ok(true);
         }
-        Ok(was.is_none()
-            && self
-                .kernel
-                .statements_about(submission)
-                .await?
-                .is_taken_back_since(release.purpose, release.index))
+        if record.lifecycle().is_final() && was.is_some() {
+            return Ok(false);
+        }
+        let about = self.kernel.statements_about(submission).await?;
+        Ok((was.is_none() && about.is_taken_back_since(release.purpose, release.index))
+            || self.kernel.awaits_erasure_case(submission, &about).await?
+            // That case may have opened meanwhile.
+            || self.has_open_case(submission).await?)
+    }
+
+    async fn has_open_case(&self, submission: Uuid) -> Result<bool, ServiceError> {
+        Ok(self.kernel.ledger.legal().matters_on(submission).await?.open_cases > 0)
     }
 
     async fn consumer_notices(

@@ -1,5 +1,6 @@
 //! What the statements about a submission come to, counted again from the statements themselves.
 
+use attestry_lifecycle::purposes_ended_by;
 use attestry_proof::{
     key::Thumbprint,
     payload::{
@@ -28,6 +29,9 @@ pub(super) struct Standing {
     review: RawReview,
     scan_index: Option<i64>,
     cleared: PurposeSet,
+    /// Purposes that a withdrawal ended and that were not decided since. Earlier releases left those that it did not name
+    /// cleared until its case had opened, so a row may have them or not.
+    ended: PurposeSet,
     published: Option<(SubmissionStatus, PurposeSet)>,
     /// From a typed record: what the next published status stands for.
     recorded_status: Option<SubmissionStatus>,
@@ -66,6 +70,8 @@ impl Standing {
                 }
                 Scope::Purposes(purposes) => {
                     self.cleared = self.cleared.without(purposes.iter().copied().collect());
+                    let ended = purposes_ended_by(said.body()).iter().copied().collect();
+                    self.ended = self.ended.union(ended);
                 }
             },
             Payload::Scan(_) => self.scan_index = Some(index),
@@ -98,6 +104,7 @@ impl Standing {
             && !self.withdrawn
         {
             let one = PurposeSet::default().with(decision.body().purpose);
+            self.ended = self.ended.without(one);
             let others = self.cleared.without(one);
             self.cleared = if decision.body().granted { others.union(one) } else { others };
         }
@@ -118,7 +125,9 @@ impl Standing {
         }
         let published = self.published.map(|(status, _)| status.as_str());
         let purposes = self.published.map(|(_, purposes)| purposes).unwrap_or_default();
-        let is_cleared = row.cleared == i64::from(self.cleared.bits());
+        let is_cleared = [self.cleared, self.cleared.without(self.ended)]
+            .iter()
+            .any(|cleared| row.cleared == i64::from(cleared.bits()));
         let same = [
             ("said_index", row.said == self.said),
             ("attested", row.attested == i64::from(self.attested)),

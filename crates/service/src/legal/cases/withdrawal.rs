@@ -2,33 +2,14 @@
 //! recipients have copies, since only a case asks them to confirm the deletion.
 
 use attestry_log::LogError;
-use attestry_proof::payload::case::{CaseChannel, CaseState};
-use attestry_store::{
-    ledger::SubmissionRecord,
-    legal::{CaseRecord, ConcernedSubmission},
-};
+use attestry_proof::payload::case::CaseChannel;
+use attestry_store::{ledger::SubmissionRecord, legal::ConcernedSubmission};
 use uuid::Uuid;
 
 use super::open::NewCase;
-use crate::{ServiceError, legal::LegalService};
+use crate::{ServiceError, kernel::statements::is_answered, legal::LegalService};
 
 const GROUND: &str = "withdrawal";
-
-/// Whether the officers of a case will still decide, or are already erasing.
-const fn will_consider_erasure(case: &CaseRecord) -> bool {
-    use CaseState as S;
-    matches!(
-        case.state,
-        S::Received
-            | S::Acknowledged
-            | S::NeedsInfo
-            | S::Triaged
-            | S::Quarantined
-            | S::Reviewing
-            | S::Reopened
-            | S::Remediating
-    )
-}
 
 impl LegalService {
     /// Opens the case that a submission's withdrawals need, or notes that they need none.
@@ -65,7 +46,7 @@ impl LegalService {
             return Ok(false);
         }
         let about = self.kernel.statements_about(record.id).await?;
-        let answers = |at| cases.iter().any(|case| case.opened > at || will_consider_erasure(case));
+        let answers = |at| is_answered(at, &cases);
         if about.erasure_requested.is_some_and(|at| !answers(at)) {
             return Ok(true);
         }
