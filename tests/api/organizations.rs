@@ -359,6 +359,44 @@ async fn an_exclusion_covers_work_declared_with_the_legal_form_first() {
 }
 
 #[tokio::test]
+async fn searches_and_exclusions_follow_the_shared_table_of_pairs() {
+    let scene = Office::on(Server::start().await).await.scene;
+    let (server, owner, officer) = (&scene.server, &scene.owner, &scene.first);
+    for line in include_str!("../../crates/vocabulary/src/legal_forms.tsv").lines() {
+        let [typed, declared, expected] = line.split('\t').collect::<Vec<_>>()[..] else {
+            panic!("{line}")
+        };
+        let done = work(server, owner, declared, Value::Null, "").await;
+        let found = ids(&search(server, officer, typed).await["search"]["found"]);
+        let exclude = json!([{ "name": typed, "excluded": true }]);
+        let excluded = ids(&change(server, officer, exclude).await.status(200).json()["matches"]);
+        assert_eq!(
+            [found, excluded].map(|it| it.contains(&done.id)),
+            [expected == "same"; 2],
+            "{line}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn an_exclusion_warns_of_a_name_with_the_same_core() {
+    let scene = Office::on(Server::start().await).await.scene;
+    let (server, owner, officer) = (&scene.server, &scene.owner, &scene.first);
+    work(server, owner, "Corvane Freight", Value::Null, "").await;
+    for (name, declared) in [
+        ("Wendaro", "Otherco and Wendaro Ltd"),
+        ("Halvorsen and Tarnolith Freight", "Tarnolith"),
+        ("Артель Василёк", "Кооператив «Василёк»"),
+        ("华岚", "北京华岚集团"),
+    ] {
+        work(server, owner, declared, Value::Null, "").await;
+        let exclude = json!([{ "name": name, "excluded": true }]);
+        let changed = change(server, officer, exclude).await.status(200).json();
+        assert_eq!(changed["similar"], json!([declared]), "{name}");
+    }
+}
+
+#[tokio::test]
 async fn the_same_work_is_excluded_under_other_answers() {
     let office = Office::on(Server::start().await).await;
     let (server, owner, officer) = (&office.scene.server, &office.scene.owner, &office.scene.first);

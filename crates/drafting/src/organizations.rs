@@ -1,12 +1,12 @@
 //! When two texts name the same organization. A name's key is the name without its legal form, case, accents, punctuation and
-//! spaces. The submit page's `names.js` computes the same keys.
+//! spaces. The submit page's `names.js` computes the same keys, but not those of bare names.
 
 use std::{collections::BTreeSet, sync::LazyLock};
 
 use attestry_proof::{hash::Hash, payload::codes::Country};
-use attestry_scrub::{is_ordinary_word, spellings};
+use attestry_scrub::{bare_name, spellings};
 pub use attestry_vocabulary::legal_forms::UNSPACED_FORMS;
-use attestry_vocabulary::legal_forms::{KEY, PREFIX, SUFFIX, used_for};
+use attestry_vocabulary::legal_forms::{AMBIGUOUS, KEY, PREFIX, SUFFIX, used_for};
 use unicode_normalization::{UnicodeNormalization as _, char::is_combining_mark};
 
 /// The legal forms that a key leaves out, without case, punctuation and spaces.
@@ -14,7 +14,7 @@ pub static LEGAL_FORMS: LazyLock<BTreeSet<String>> =
     LazyLock::new(|| used_for(KEY).map(plain).collect());
 /// The legal forms that a key keeps before a name, and those that it keeps after one.
 static PREFIXES: LazyLock<BTreeSet<String>> =
-    LazyLock::new(|| used_for(PREFIX).map(plain).collect());
+    LazyLock::new(|| used_for(PREFIX | AMBIGUOUS).map(plain).collect());
 static KEPT_SUFFIXES: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
     used_for(SUFFIX).map(plain).filter(|form| !LEGAL_FORMS.contains(form)).collect()
 });
@@ -89,21 +89,6 @@ impl OrganizationName {
         keys_of(&self.words).collect()
     }
 
-    /// Its words without the legal forms that a key keeps.
-    #[must_use]
-    pub fn bare_words(&self) -> &[String] {
-        let words = &self.words;
-        let is_in =
-            |forms: &BTreeSet<String>, words: &[String]| forms.contains(&plain(&words.concat()));
-        let start = (1..words.len()).rfind(|end| is_in(&PREFIXES, &words[..*end])).unwrap_or(0);
-        let end = (start + 1..words.len()).find(|start| is_in(&KEPT_SUFFIXES, &words[*start..]));
-        match &words[start..end.unwrap_or(words.len())] {
-            // `NV Energy` is not `Energy`.
-            [word] if start > 0 && is_ordinary_word(&word.to_lowercase()) => words,
-            bare => bare,
-        }
-    }
-
     /// Its first word, its first two words, and all of them.
     fn beginnings(&self) -> BTreeSet<String> {
         let count = self.words.len();
@@ -168,26 +153,12 @@ pub fn keys(name: &str) -> BTreeSet<String> {
     OrganizationName::parse(name).keys()
 }
 
-/// The keys of a name, and those that it has with any other legal form.
+/// The keys of a name, and those of its [`bare_name`], which it has in common with the same name in any other legal form.
 ///
-/// A key keeps a form that precedes the name, and a few that follow it. Stored keys cannot change, so exclusions and searches
-/// look for each of these variants instead.
+/// A key keeps a form that precedes the name, and many that follow it. Stored keys cannot change, so the bare keys are added.
 #[must_use]
 pub fn keys_with_any_form(name: &str) -> BTreeSet<String> {
-    /// A shorter name could join a form to make another name, as `Turn` and `SA` would.
-    const LETTERS_MIN: usize = 5;
-    let name = OrganizationName::parse(name);
-    let mut all = name.keys();
-    for key in keys_of(name.bare_words()) {
-        let is_long = key.chars().count() >= LETTERS_MIN;
-        // `SAS Institute` is not `Institute`.
-        let is_distinct = is_long && !is_ordinary_word(&key);
-        all.extend(KEPT_SUFFIXES.iter().filter(|_| is_long).map(|form| format!("{key}{form}")));
-        let prefixes = PREFIXES.iter().filter(|form| is_distinct || form.len() > 3);
-        all.extend(prefixes.map(|form| format!("{form}{key}")));
-        all.insert(key);
-    }
-    all
+    &keys(name) | &keys(bare_name(name))
 }
 
 /// Words after a name that say which part of the organization is meant, as keys.
@@ -239,10 +210,16 @@ pub fn declared_keys(answer: &str) -> BTreeSet<String> {
     let parts =
         spaced.split(';').chain(divided.split(';')).chain(listed.iter().map(String::as_str));
     let parts = BTreeSet::from_iter(parts);
-    let mut all = keys(answer);
+    let mut all = keys_with_any_form(answer);
     for part in parts {
         all.extend(keys(part));
-        all.extend(part.split(',').chain([part]).flat_map(beginning_keys));
+        for name in part.split(',').chain([part]) {
+            all.extend(beginning_keys(name));
+            let bare = bare_name(name);
+            if bare != name.trim() {
+                all.extend(keys(bare).into_iter().chain(beginning_keys(bare)));
+            }
+        }
     }
     all
 }
@@ -320,6 +297,30 @@ mod tests {
         }
     }
 
+    #[test]
+    fn an_exclusion_follows_the_shared_table_of_pairs() {
+        let covers = |name, answer| !keys_with_any_form(name).is_disjoint(&declared_keys(answer));
+        for line in include_str!("../../vocabulary/src/legal_forms.tsv").lines() {
+            let [one, other, expected] = line.split('\t').collect::<Vec<_>>()[..] else {
+                panic!("{line}")
+            };
+            assert_eq!([covers(one, other), covers(other, one)], [expected == "same"; 2], "{line}");
+        }
+    }
+
+    #[test]
+    fn every_form_of_the_table_is_left_out_of_a_bare_name() {
+        for form in used_for(SUFFIX | AMBIGUOUS) {
+            assert_eq!(bare_name(&format!("Lumivert {form}")), "Lumivert", "{form}");
+        }
+        for form in used_for(PREFIX | AMBIGUOUS) {
+            assert_eq!(bare_name(&format!("{form} Lumivert")), "Lumivert", "{form}");
+        }
+        for name in ["", "SARL", "B.A.S.E.", "SNC-Lavalin", "lumivert.co", "NV Energy", "Me Too"] {
+            assert_eq!(bare_name(name), name);
+        }
+    }
+
     /// The forms that release 0.1.3 (b1bc309) leaves out of keys, copied from its source.
     const RELEASED_FORMS: &str = "ab ag aisbl aktiengesellschaft aps as asa asbl bhd bv cic cie co company corp corporation eg ev gbr ggmbh gmbh \
         inc incorporated kft kg kgaa kk lda limited limitedliabilitycompany limitedliabilitypartnership limitedpartnership llc llp lp ltd ltda \
@@ -329,7 +330,9 @@ mod tests {
     fn keys_are_those_that_earlier_releases_stored() {
         let released = Vec::from_iter(RELEASED_FORMS.split(' '));
         assert_eq!(Vec::from_iter(LEGAL_FORMS.iter().map(String::as_str)), released);
-        for form in used_for(u8::MAX) {
+        // Of a longer form that keys keep, such as `FZ-LLC`, they may still leave out the end.
+        let single = used_for(u8::MAX).filter(|form| form.chars().all(|c| c.is_ascii_alphabetic()));
+        for form in used_for(KEY).chain(single) {
             let is_left_out = released.contains(&plain(form).as_str());
             let key = if is_left_out { "acme".to_owned() } else { format!("acme{}", plain(form)) };
             assert_eq!(keys(&format!("Acme {form}.")), BTreeSet::from([key]), "{form}");

@@ -66,6 +66,8 @@ use attestry_readers::{block, mapped, picture, read, text, window};
 pub use anonymize::Plan;
 pub use attestry_readers::{finding, kind, limits, ocr, recognize};
 pub use detect::deny_list::{DenyList, DenyListError};
+#[doc(hidden)]
+pub use detect::legal_forms::bare_name;
 pub use finding::{Category, Channel, Finding, Location, Severity};
 pub use fix::{Copied, Copier, Effect, Fixed, FixedFiles, Hidden, Note, Removed, fix, fix_files};
 #[doc(hidden)]

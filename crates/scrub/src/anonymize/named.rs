@@ -6,7 +6,6 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use aho_corasick::AhoCorasick;
-use attestry_vocabulary::legal_forms::UNSPACED_FORMS;
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};
 
@@ -16,9 +15,9 @@ use super::plan::{Action, EntityKind, Plan, Row};
 use super::probe::Probe;
 use super::replacer::Replacer;
 use super::vocabulary::{self, Vocabulary, Word, core};
-use crate::detect::deny_list::{Role, name_words};
+use crate::detect::deny_list::{Role, company_name, name_words};
 use crate::detect::generic::is_generic;
-use crate::detect::legal_forms::without_legal_form;
+use crate::detect::legal_forms::{without_legal_form, without_unspaced_form};
 use crate::fold::{self, Spelling, folded};
 use crate::read::escapes;
 use crate::scan::Scanner;
@@ -267,10 +266,10 @@ fn parts_of(party: &str, vocabulary: Vocabulary<'_>) -> Vec<(String, Strength)> 
     {
         parts.push((initials, Strength::Initials));
     }
-    let unspaced = UNSPACED_FORMS
-        .split(' ')
-        .find_map(|form| party.strip_prefix(form).or_else(|| party.strip_suffix(form)));
-    parts.extend(unspaced.map(|name| (name.trim().to_owned(), Strength::Distinctive)));
+    let unspaced = without_unspaced_form(party);
+    parts.extend(unspaced.map(|name| (name.to_owned(), Strength::Distinctive)));
+    // Whatever the deny list finds must be replaced.
+    parts.extend(company_name(party).map(|name| (name.to_owned(), whole)));
     // Such a name begins with its brand, which usually has two characters, and goes on with its trade.
     let is_han = |c: char| ('\u{3400}'..='\u{9fff}').contains(&c);
     let brand: String = unspaced.unwrap_or(party).trim().chars().take(2).collect();

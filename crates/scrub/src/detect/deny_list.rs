@@ -6,10 +6,10 @@ use std::ops::Range;
 use std::sync::LazyLock;
 
 use aho_corasick::AhoCorasick;
-use attestry_vocabulary::legal_forms::{DENY_LIST, PREFIX, SUFFIX, used_for};
+use attestry_vocabulary::legal_forms::{AMBIGUOUS, DENY_LIST, SUFFIX, used_for};
 use sha2::{Digest as _, Sha256};
 
-use super::legal_forms::{folded_forms, without_legal_form};
+use super::legal_forms::{bare_name, folded_forms};
 use crate::fold::{self, Spelling, folded};
 use crate::frequency::is_ordinary_word;
 
@@ -35,7 +35,8 @@ fn is_name_suffix(word: &str) -> bool {
 fn continues_name(text: &str) -> bool {
     let is_spelled_as_form = |word: &str| {
         let word = word.trim_matches(|c| "\"“”.".contains(c));
-        !word.chars().all(char::is_uppercase) && used_for(SUFFIX).any(|form| form == word)
+        !word.chars().all(char::is_uppercase)
+            && used_for(SUFFIX | AMBIGUOUS).any(|form| form == word)
     };
     let is_form = |word: &str| is_name_suffix(&folded(word)) || is_spelled_as_form(word);
     is_name_suffix(&folded(text))
@@ -288,16 +289,8 @@ pub(crate) fn name_words(term: &str) -> Option<Vec<&str>> {
 }
 
 /// A company's name without its legal forms, unless only ordinary words are left, as of `Target Corporation`.
-fn company_name(term: &str) -> Option<&str> {
-    let mut name = term;
-    // `GmbH & Co. KG` has three.
-    for _ in 0..3 {
-        name = without_legal_form(name).trim_end_matches([' ', '&']);
-    }
-    let name = match name.split_once(' ') {
-        Some((form, rest)) if used_for(PREFIX).any(|it| it == form.replace('.', "")) => rest,
-        _ => name,
-    };
+pub(crate) fn company_name(term: &str) -> Option<&str> {
+    let name = bare_name(term);
     let is_distinct =
         |word: Range<usize>| word.len() > 3 && !is_ordinary_word(&folded(&name[word]));
     let has_form = folded(name) != folded(term);

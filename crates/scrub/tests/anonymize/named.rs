@@ -1,7 +1,7 @@
 //! A listed name goes in every form, and a plain search of the copy checks that.
 
 use attestry_scrub::anonymize::{Action, EntityKind, Group};
-use attestry_scrub::{Copier, DenyList, File, Plan, Scanner};
+use attestry_scrub::{Category, Copier, DenyList, File, Plan, Scanner};
 use attestry_vocabulary::legal_forms::{SUFFIX, used_for};
 
 use super::{anonymize, listing, text};
@@ -100,6 +100,34 @@ fn a_listed_name_is_found_without_any_of_its_legal_forms() {
         let (_, copied) = anonymize(&scanner, "memo.txt", memo.as_bytes());
         assert!(!text(&copied).contains("Acme"), "{form}: {}", text(&copied));
     }
+}
+
+#[test]
+fn the_scan_and_the_anonymizer_follow_the_shared_table_of_pairs() {
+    for line in include_str!("../../../vocabulary/src/legal_forms.tsv").lines() {
+        let [one, other, expected] = line.split('\t').collect::<Vec<_>>()[..] else {
+            panic!("{line}")
+        };
+        for (listed, written) in [(one, other), (other, one)] {
+            let scanner = listing(listed);
+            let is_found = |content: &str| {
+                let report = scanner.scan("memo.txt", content.as_bytes());
+                report.findings.iter().any(|it| it.category == Category::DenyList)
+            };
+            let memo = format!("We met {written} on Monday.");
+            assert_eq!(is_found(&memo), expected == "same", "{listed} in {memo}");
+            let (_, copied) = anonymize(&scanner, "memo.txt", memo.as_bytes());
+            assert!(!is_found(text(&copied)), "{listed} in {}", text(&copied));
+        }
+    }
+}
+
+#[test]
+fn a_legal_form_before_a_name_stays() {
+    let listed = "PT. Sinarkaya Tbk";
+    let (_, copied) = anonymize(&listing(listed), "memo.txt", listed.as_bytes());
+    let copy = text(&copied);
+    assert!(copy.starts_with("PT. ") && !copy.contains("Sinarkaya"), "{copy}");
 }
 
 #[test]

@@ -35,6 +35,8 @@ pub(crate) struct Directory {
     by_name: BTreeMap<String, Organization>,
     /// The name of the organization that has each key among its own names.
     by_key: HashMap<String, String>,
+    /// The same with the keys of bare names, which organizations that an earlier release recorded may share.
+    by_bare_key: HashMap<String, String>,
 }
 
 impl Directory {
@@ -42,12 +44,18 @@ impl Directory {
         self.by_name.values()
     }
 
-    /// The organization that has this name, alias or former name.
+    /// The organization that has this name, alias or former name, in any legal form.
     pub(crate) fn find(&self, name: &str) -> Option<&Organization> {
-        let find = |keys: BTreeSet<String>| {
-            keys.iter().find_map(|key| self.by_name.get(self.by_key.get(key)?))
-        };
-        find(keys(name)).or_else(|| find(keys_with_any_form(name)))
+        self.find_by_key(name).or_else(|| {
+            keys_with_any_form(name).iter().find_map(|key| {
+                self.by_name.get(self.by_key.get(key).or_else(|| self.by_bare_key.get(key))?)
+            })
+        })
+    }
+
+    /// The organization that has a name, alias or former name with the same key.
+    pub(crate) fn find_by_key(&self, name: &str) -> Option<&Organization> {
+        keys(name).iter().find_map(|key| self.by_name.get(self.by_key.get(key)?))
     }
 
     pub(crate) fn get(&self, name: &str) -> Option<&Organization> {
@@ -55,20 +63,22 @@ impl Directory {
     }
 
     pub(crate) fn remove(&mut self, name: &str) {
-        for key in self.by_name.remove(name).iter().flat_map(Organization::own_names).flat_map(keys)
-        {
-            // A name may have moved to an organization that was saved first.
-            if self.by_key.get(&key).is_some_and(|owner| owner == name) {
-                self.by_key.remove(&key);
+        let removed = self.by_name.remove(name);
+        for key in removed.iter().flat_map(Organization::own_names).flat_map(keys_with_any_form) {
+            for owners in [&mut self.by_key, &mut self.by_bare_key] {
+                // A name may have moved to an organization that was saved first.
+                if owners.get(&key).is_some_and(|owner| owner == name) {
+                    owners.remove(&key);
+                }
             }
         }
     }
 
     pub(crate) fn save(&mut self, organization: Organization) {
         self.remove(&organization.name);
-        self.by_key.extend(
-            organization.own_names().flat_map(keys).map(|key| (key, organization.name.clone())),
-        );
+        let entry = |key: String| (key, organization.name.clone());
+        self.by_key.extend(organization.own_names().flat_map(keys).map(entry));
+        self.by_bare_key.extend(organization.own_names().flat_map(keys_with_any_form).map(entry));
         self.by_name.insert(organization.name.clone(), organization);
     }
 }
@@ -175,10 +185,7 @@ impl IntakeService {
         let salt: [u8; 16] = self.kernel.random();
         let salt = hex::encode(salt);
         let registry = self.registry().await?;
-        // Without the variants for other legal forms, which would make the list thirty times as long. Clearance checks those.
-        let excluded = BTreeSet::from_iter(
-            registry.excluded_names(&caller.program).into_iter().flat_map(keys),
-        );
+        let excluded = registry.excluded_keys(&caller.program);
         let mut digests = Vec::from_iter(excluded.iter().map(|key| exclusion_digest(&salt, key)));
         // The order of the keys would tell their first letters.
         digests.sort_unstable();

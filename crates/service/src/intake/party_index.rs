@@ -12,6 +12,7 @@ use attestry_proof::{
     record::EndClient,
     size::LeafIndex,
 };
+use attestry_scrub::bare_name;
 use attestry_store::{ledger::EntryRecord, legal::search::Term};
 use attestry_vault::SubmissionKey;
 use uuid::Uuid;
@@ -21,6 +22,7 @@ use super::{
     damaged::skip_damaged,
     phrases::text_terms,
     terms::{TERMS, short},
+    words::words,
 };
 use crate::ServiceError;
 
@@ -33,6 +35,8 @@ pub(crate) enum Fact<'a> {
     Name(&'a str),
     /// See [`OrganizationName::near_keys`].
     Near(&'a str),
+    /// A declared name has this among its [`name_words`].
+    Word(&'a str),
     /// It was done for an employer or a client.
     HasParty,
     /// It has an answer about the end client.
@@ -47,6 +51,7 @@ impl Fact<'_> {
             Self::In(program) => ("in", program.unwrap_or_default()),
             Self::Name(name) => ("name", name),
             Self::Near(name) => ("near", name),
+            Self::Word(word) => ("word", word),
             Self::HasParty => ("party", ""),
             Self::Answered => ("answered", ""),
             Self::EndClientNamed => ("named", ""),
@@ -76,10 +81,16 @@ impl Declarations {
     }
 }
 
+/// The words of a name without its legal form.
+pub(crate) fn name_words(name: &str) -> Vec<String> {
+    words(bare_name(name))
+}
+
 fn name_terms(key: &SubmissionKey, name: &str) -> Vec<Term> {
     let near = OrganizationName::parse(name).near_keys();
     let near = near.iter().map(|it| Fact::Near(it).term(key));
-    declared_keys(name).iter().map(|it| Fact::Name(it).term(key)).chain(near).collect()
+    let words = name_words(name).into_iter().map(|it| Fact::Word(&it).term(key));
+    declared_keys(name).iter().map(|it| Fact::Name(it).term(key)).chain(near).chain(words).collect()
 }
 
 impl IntakeService {

@@ -25,8 +25,6 @@ pub(crate) enum Pattern {
     Text { words: Vec<String>, phrases: Vec<Vec<u64>> },
     /// An employer, client or end client whose name has this key.
     Party(String),
-    /// The same for any of these keys, which few submissions have.
-    RareParties(BTreeSet<String>),
 }
 
 /// A search in progress.
@@ -49,30 +47,18 @@ impl IntakeService {
         if patterns.is_empty() && file.is_some() {
             patterns.insert(Pattern::Text { words: Vec::new(), phrases: Vec::new() });
         }
-        let (mut open, mut rare) = (Vec::new(), Vec::new());
-        let file = file.map(|file| file_term(&key, &file));
-        for pattern in patterns {
+        let with_terms = |pattern: Pattern| {
             let mut terms = match &pattern {
                 Pattern::Text { words, .. } => {
                     Vec::from_iter(words.iter().map(|word| word_term(&key, word)))
                 }
                 Pattern::Party(name) => vec![Fact::Name(name).term(&key)],
-                Pattern::RareParties(names) => {
-                    rare.extend(names.iter().map(|name| Fact::Name(name).term(&key)));
-                    continue;
-                }
             };
-            terms.extend(file);
-            open.push((pattern, terms));
-        }
-        // One query for all of them, instead of one for each page of each.
-        let search = self.kernel.ledger.search();
-        let found = search.having_any(&rare).await?.into_iter().map(|(_, id)| id);
-        let mut known = Vec::from_iter(BTreeSet::from_iter(found));
-        if let Some(file) = file.filter(|_| !known.is_empty()) {
-            known = search.stated_among(&[file], &known).await?;
-        }
-        Ok(Matches { key, open, known })
+            terms.extend(file.map(|file| file_term(&key, &file)));
+            (pattern, terms)
+        };
+        let open = patterns.into_iter().map(with_terms).collect();
+        Ok(Matches { key, open, known: Vec::new() })
     }
 
     /// The next `limit` matches, with those of other programs. `after` must not go backwards from one call to the next.
@@ -114,9 +100,7 @@ impl IntakeService {
     ) -> Result<Vec<Uuid>, ServiceError> {
         let search = self.kernel.ledger.search();
         let phrases = match pattern {
-            Pattern::Party(_) | Pattern::RareParties(_) => {
-                return Ok(search.find_stated(terms, after, limit).await?);
-            }
+            Pattern::Party(_) => return Ok(search.find_stated(terms, after, limit).await?),
             Pattern::Text { phrases, .. } if phrases.is_empty() => {
                 return Ok(search.find(terms, after, limit).await?);
             }

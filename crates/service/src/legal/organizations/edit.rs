@@ -88,7 +88,7 @@ pub(super) fn apply(
         ));
     }
     if let Some((shared, other)) =
-        organization.own_names().find_map(|own| Some((own, &directory.find(own)?.name)))
+        organization.own_names().find_map(|own| Some((own, &directory.find_by_key(own)?.name)))
     {
         return Err(format!(
             "{shared:?} is already a name of {other:?}; remove it there, or list it as a subsidiary of {name:?}"

@@ -170,7 +170,7 @@ impl LegalService {
             .take(COMPARED_MAX)
         {
             for (_, declared, submission) in
-                Box::pin(self.declared_near(programs_of(program), name)).await?
+                Box::pin(self.declared_similar(programs_of(program), name)).await?
             {
                 if let Some(submission) = submission
                     && !registry.excludes(program, &declared)

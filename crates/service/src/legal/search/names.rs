@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use attestry_drafting::organizations::{OrganizationName, keys, keys_with_any_form};
-use attestry_scrub::is_ordinary_word;
+use attestry_drafting::organizations::{OrganizationName, keys};
+use attestry_scrub::{bare_name, is_ordinary_word};
 
 use crate::{
     ServiceError,
@@ -27,21 +27,21 @@ fn text<'t>(all: &str, phrases: impl IntoIterator<Item = &'t str>) -> Option<Pat
         .then(|| Pattern::Text { words, phrases: phrases.filter(|it| !it.is_empty()).collect() })
 }
 
-/// An alternative as a name, unless it combines a phrase with something else.
+/// An alternative as a name, unless it combines a phrase with anything but a legal form, as in `ООО "Ромашка"`.
 pub(super) fn as_name(alternative: &str) -> Option<&str> {
-    Some(alternative.trim_matches('"')).filter(|name| !name.contains('"'))
+    Some(alternative.trim_matches('"')).filter(|name| !bare_name(name).contains('"'))
 }
 
 /// How an organization is found by one of its names.
 fn patterns_of_name(written: &str) -> Vec<Pattern> {
     let name = OrganizationName::parse(written);
     let mut patterns = patterns_of_spelling(written, &name);
-    if name.bare_words() != name.words {
-        let bare = OrganizationName { words: name.bare_words().to_vec(), ..name.clone() };
-        patterns.extend(patterns_of_spelling(written, &bare));
-    }
-    if !patterns.is_empty() {
-        patterns.push(Pattern::RareParties(&keys_with_any_form(written) - &name.keys()));
+    let bare = OrganizationName::parse(bare_name(written));
+    if bare.words != name.words {
+        // In a file, an ordinary word needs its legal form.
+        let is_word = bare.words.len() == 1 && bare.keys().iter().any(|key| is_ordinary_word(key));
+        let more = patterns_of_spelling(written, &bare).into_iter();
+        patterns.extend(more.filter(|it| !is_word || matches!(it, Pattern::Party(_))));
     }
     patterns
 }
@@ -78,7 +78,7 @@ pub(super) fn patterns_of(alternative: &str) -> Vec<Pattern> {
             .iter()
             .all(|it| is_ordinary_word(it) && !it.contains(char::is_uppercase));
     text(alternative, phrases)
-        .filter(|_| !(is_doubled || is_company) || as_name(alternative).is_none())
+        .filter(|_| !(is_doubled || is_company) || alternative.trim_matches('"').contains('"'))
         .into_iter()
         .chain(as_name(alternative).into_iter().flat_map(patterns_of_name))
         .collect()

@@ -7,14 +7,17 @@ use std::{
 
 use attestry_api::legal::organizations::NameHints;
 use attestry_drafting::organizations::{OrganizationName, declared_keys, keys};
-
+use attestry_scrub::is_ordinary_word;
 use uuid::Uuid;
 
 use super::names::as_name;
 use crate::{
     ServiceError,
     intake::{
-        organizations::Registry, party_index::Fact, terms::TERMS, texts::unless_damaged,
+        organizations::Registry,
+        party_index::{Fact, name_words},
+        terms::TERMS,
+        texts::unless_damaged,
         words::words,
     },
     kernel::case_access::OPERATIONS,
@@ -26,6 +29,8 @@ const SUGGESTIONS_MAX: usize = 8;
 const CANDIDATES_MAX: u32 = 256;
 /// Submissions whose names are decrypted for one alternative.
 const OPENED_MAX: usize = 12;
+/// What a shared distinctive word adds to a candidate's score, which otherwise counts the letters of shared near keys.
+const DISTINCTIVE_WORD_SCORE: usize = 32;
 
 /// A name's distance from the typed one, the name, and a submission that declared it.
 type Suggestion = (usize, String, Option<Uuid>);
@@ -54,6 +59,13 @@ pub(super) fn recorded(registry: &Registry, program: Option<&str>, typed: &str) 
         }
     }
     found
+}
+
+/// Whether two names share a distinctive word, or one has all words of the other.
+fn share_core(one: &[String], other: &[String]) -> bool {
+    let shared = Vec::from_iter(one.iter().filter(|word| other.contains(word)));
+    let is_contained = !shared.is_empty() && shared.len() == one.len().min(other.len());
+    is_contained || shared.iter().any(|word| !is_ordinary_word(word))
 }
 
 impl LegalService {
@@ -100,30 +112,49 @@ impl LegalService {
         ))
     }
 
-    /// Similar names that contractors declared. The index holds no name, so one submission is opened for each.
-    pub(in crate::legal) async fn declared_near(
+    /// The declared names that are spelled like this one, or begin alike.
+    pub(super) async fn declared_near(
         &self,
         program: Option<&str>,
         typed: &str,
+    ) -> Result<Vec<Suggestion>, ServiceError> {
+        self.declared_like(program, typed, &[]).await
+    }
+
+    /// As [`Self::declared_near`], and also the names that share their core with this one. The other words may be a legal form
+    /// that the table lacks.
+    pub(in crate::legal) async fn declared_similar(
+        &self,
+        program: Option<&str>,
+        typed: &str,
+    ) -> Result<Vec<Suggestion>, ServiceError> {
+        self.declared_like(program, typed, &name_words(typed)).await
+    }
+
+    /// The index holds no name, so one submission is opened for each.
+    async fn declared_like(
+        &self,
+        program: Option<&str>,
+        typed: &str,
+        core: &[String],
     ) -> Result<Vec<Suggestion>, ServiceError> {
         let key = self.kernel.vault.submission_key(TERMS).await?;
         let search = self.kernel.ledger.search();
         let name = OrganizationName::parse(typed);
         let mut scores: HashMap<Uuid, usize> = HashMap::new();
         let near_keys = name.near_keys();
-        let terms = |near: &String| {
-            Vec::from_iter(
-                [Fact::Near(near)]
-                    .into_iter()
-                    .chain(program.map(|_| Fact::In(program)))
-                    .map(|it| it.term(&key)),
-            )
-        };
-        let searches = Vec::from_iter(near_keys.iter().map(terms));
-        for (near, found) in
-            near_keys.iter().zip(search.find_each_stated(&searches, CANDIDATES_MAX).await?)
-        {
-            found.into_iter().for_each(|id| *scores.entry(id).or_default() += near.len());
+        let mut facts = Vec::from_iter(near_keys.iter().map(|near| (Fact::Near(near), near.len())));
+        for word in core {
+            let score = if is_ordinary_word(word) { 1 } else { DISTINCTIVE_WORD_SCORE };
+            facts.push((Fact::Word(word), score));
+        }
+        let searches = Vec::from_iter(facts.iter().map(|(fact, _)| {
+            let facts = [*fact].into_iter().chain(program.map(|_| Fact::In(program)));
+            Vec::from_iter(facts.map(|it| it.term(&key)))
+        }));
+        let having = search.find_each_stated(&searches, CANDIDATES_MAX).await?;
+        for ((_, score), found) in facts.into_iter().zip(having) {
+            found.into_iter().for_each(|id| *scores.entry(id).or_default() += score);
         }
         let mut candidates = Vec::from_iter(scores.keys().copied());
         candidates.sort_unstable_by_key(|id| (scores[id], Reverse(*id)));
@@ -153,11 +184,13 @@ impl LegalService {
             };
             for declared in self.intake.declared_names(id, &about).await? {
                 let other = OrganizationName::parse(&declared);
+                let has_core = share_core(core, &name_words(&declared));
                 // Its other names, such as a common employer, say nothing about the remaining candidates.
-                if !other.near_keys().is_disjoint(&name.near_keys()) {
+                if has_core || !other.near_keys().is_disjoint(&near_keys) {
                     seen.extend(other.keys());
                 }
-                found.extend(name.distance(&other).map(|distance| (distance, declared, Some(id))));
+                let distance = name.distance(&other).or(has_core.then_some(usize::MAX));
+                found.extend(distance.map(|distance| (distance, declared, Some(id))));
             }
         }
         Ok(found)
