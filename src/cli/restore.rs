@@ -94,7 +94,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     if let Some(backup) = &restored.backup {
         output.good(format_args!("verified and restored the backup {backup}"));
     }
-    restored.replica.iter().for_each(|replayed| show_replayed(replayed, output));
+    if let Some(replayed) =
+        restored.replica.as_ref().filter(|it| !it.is_complete() || restored.damage.is_none())
+    {
+        show_replayed(replayed, output);
+    }
     if let Some(damage) = &restored.damage {
         output.line(format_args!(
             "Restored with damage. {damage}\nFor the whole list, run: attestry fsck"
@@ -178,7 +182,7 @@ fn run_drill(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure
     output.line(format_args!("  origin   {}", drilled.origin));
     output.line(format_args!("  entries  {}", drilled.entries));
     output.line(format_args!("  taken    {}", drilled.created_at));
-    drilled.replica.iter().filter(|it| it.is_complete()).for_each(|it| show_replayed(it, output));
+    drilled.replica.iter().filter(|_| drilled.whole).for_each(|it| show_replayed(it, output));
     if let Some([earlier, later]) = &drilled.compared {
         output.good(format_args!(
             "the backup {earlier} and the replica give exactly the backup {later}"

@@ -107,7 +107,7 @@ fn without_the_journal_purge_deletes_lost_work_once_an_officer_has_checked_the_h
     let (scene, ids) = released_after_backup();
     let (scene, restored) = after_loss(scene, &["log.guard"], &SECOND);
     let sync = ["sync", "--state", &scene.at("log.state")];
-    until("the suspensions", || (scene.run("lab", &sync).json()["not_usable"] == 2).then_some(()));
+    assert_eq!(scene.run("lab", &sync).json()["not_usable"], 2, "they are logged before the start");
     assert_eq!(purge(&scene, "lab", "lost", &CONFIRM)["removed"], json!([]));
     let case = restored["applied"]["cases"][0].as_str().unwrap();
     step(&scene, case, "rejected", "not-shown", &["--because", "Nothing was held."]);

@@ -196,6 +196,9 @@ async fn a_restore_fences_the_old_machine_and_keeps_what_was_never_logged() {
         let old = ["--data", &site.at("old/data"), "--replica", &replica];
         fails(finish(site.bare_command(0, &[&SERVE[..], &old].concat())), REFUSED, "another copy");
     }
+    let (to, keys) = (site.at("backups"), site.at("keys"));
+    let backup = ["backup", "--data", &site.at("old/data"), "--to", &to, "--keys-to", &keys];
+    fails(finish(site.bare_command(0, &backup)), REFUSED, "another copy");
     // The same backup reaches across the first restore, and across the new machine's keys.
     site.start_node(0);
     site.ask(0);
@@ -289,6 +292,35 @@ async fn a_drill_compares_the_replay_with_the_next_backup_and_decrypts_the_repli
     site.back_up();
     let damage = drill(&site).exits(REFUSED).json()["damage"].to_string();
     assert!(damage.contains("These tables differ: programs."), "{damage}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backup_of_a_copy_of_the_data_deletes_no_file_and_is_passed_over() {
+    let (mut site, mut observer) = replicated(ReplicaKind::Directory).await;
+    assert!(observer.attest(&site).await);
+    site.require_replicated().await;
+    for name in ["data", "data.guard"] {
+        copy_tree(&site.home.path().join(name), &site.home.path().join("copy").join(name));
+    }
+    // An upload that the replica has before any transaction records it.
+    let arriving = site.home.path().join(format!("replica/objects/{}/0", uuid::Uuid::new_v4()));
+    fs::create_dir_all(arriving.parent().unwrap()).unwrap();
+    fs::write(&arriving, "arriving").unwrap();
+    let (to, keys) = (site.at("backups"), site.at("keys"));
+    let backup = ["backup", "--data", &site.at("copy/data"), "--to", &to, "--keys-to", &keys];
+    let foreign = finish(site.bare_command(0, &backup)).exits(DONE).json();
+    assert!(arriving.exists());
+
+    site.start_node(0);
+    site.ask(0);
+    site.upload().await.unwrap().status(201);
+    assert!(observer.attest(&site).await);
+    assert_ne!(drill(&site).exits(DONE).json()["backup"], foreign["id"]);
+    assert_ne!(site.replace_machine()["backup"], foreign["id"]);
+    assert!(observer.is_on(&site.database.leaves().await));
+    site.back_up();
+    assert!(!arriving.exists());
+    drill(&site).exits(DONE);
 }
 
 /// Reads a segment as the manual describes it.

@@ -168,6 +168,8 @@ impl Service {
             end_open_requests(&self.kernel.ledger, self.kernel.now()).await?;
             Box::pin(self.announce_loss(succession, &mut recovered)).await?;
         }
+        // Otherwise a consumer could read suspended work as cleared just after the start.
+        Box::pin(self.clearance.publish_all_statuses()).await?;
 
         let (origin, head) = (self.kernel.log.origin().to_owned(), self.kernel.log.head());
         let done = Safeguard::Restored(record::Restored {

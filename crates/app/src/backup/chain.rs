@@ -1,11 +1,16 @@
 //! Joins a backup to the replica's chain, and deletes from the replica what no backup needs any more.
 
-use std::{collections::BTreeSet, path::Path};
+use std::{
+    collections::BTreeSet,
+    path::Path,
+    time::{Duration, Instant},
+};
 
 use attestry_client::failure::Failure;
 use attestry_platform::keys::LogSigners;
-use attestry_store::replica::{KeyPair, state};
+use attestry_store::replica::{KeyPair, Queued, state};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use uuid::Uuid;
 
 use super::{
     fetch_list,
@@ -16,8 +21,16 @@ use super::{
 use crate::{
     backends::Backends,
     config::Storage,
-    replica::{archive::Archive, setting},
+    replica::{
+        Setting,
+        archive::{Archive, Found},
+        locate, setting,
+    },
 };
+
+/// An idle service looks for new records every three seconds.
+const SHIPPED_WITHIN: Duration = Duration::from_secs(5);
+const POLL: Duration = Duration::from_millis(100);
 
 /// A backup of data that has a replica.
 pub(super) struct Joining {
@@ -25,6 +38,7 @@ pub(super) struct Joining {
     location: String,
     /// Everything that is committed from now on comes after this segment.
     segment: u64,
+    handover: Option<Queued>,
 }
 
 impl Joining {
@@ -36,8 +50,26 @@ impl Joining {
             return Ok(None);
         };
         let keys = KeyPair::generate().map_err(Failure::service)?;
-        state::hand_over(&files, &keys).await.map_err(Failure::service)?;
-        Ok(Some(Self { keys, location, segment: position.segment }))
+        let handover = state::hand_over(&files, &keys).await.map_err(Failure::service)?;
+        Ok(Some(Self { keys, location, segment: position.segment, handover }))
+    }
+
+    /// Whether the replica gets this backup's keys, which proves that its service runs on this very copy of the data.
+    async fn is_shipped(&self, archive: &Archive, chain: Uuid) -> Result<bool, Failure> {
+        let Some(handover) = &self.handover else { return Ok(false) };
+        let (mut number, started) = (self.segment + 1, Instant::now());
+        loop {
+            match archive.segment(chain, number).await? {
+                Found::Sound((segment, _)) if segment.sequences[0] >= handover.sequence => {
+                    return Ok(segment.records.contains(handover));
+                }
+                Found::Sound(_) => number += 1,
+                Found::Missing if started.elapsed() < SHIPPED_WITHIN => {
+                    tokio::time::sleep(POLL).await
+                }
+                Found::Missing | Found::Damaged => return Ok(false),
+            }
+        }
     }
 
     /// Takes a copy out of the chain, so that preparing it is not recorded. Returns where the chain continues it.
@@ -73,16 +105,17 @@ pub(super) struct Pruning {
 
 impl Pruning {
     /// Call it before the vault is listed. An object reaches the vault first, so one that the vault then lacks was deleted.
+    /// The failure has the code `REFUSED` if the replica shows that the data is an outdated copy.
     pub async fn begin(
         storage: &Storage,
         backends: &Backends,
         signers: &LogSigners,
     ) -> Result<Option<Self>, Failure> {
-        let Some(location) = setting::recorded(storage)? else { return Ok(None) };
+        let location =
+            setting::recorded(storage)?.filter(|_| !matches!(backends.replica, Setting::Off));
+        let Some(location) = location else { return Ok(None) };
         let archive = Archive::open(&location, backends, signers, false)?;
-        if !archive.is_own().await? {
-            return Err(Failure::service(format!("the replica {archive} is empty")));
-        }
+        locate(storage, &archive, true).await?;
         let parts = Pool::read(&archive.place).await?.parts().collect();
         Ok(Some(Self { archive, parts }))
     }
@@ -94,11 +127,17 @@ impl Pruning {
         pool: &Pool<'_>,
         data: &Place,
         expired: &[&Manifest],
-        current: Option<&ChainStart>,
+        joined: Option<(&Joining, &ChainStart)>,
         scratch: &Path,
     ) -> Result<(), Failure> {
         let (needed, mut spare): (BTreeSet<Part>, BTreeSet<Part>) =
             self.parts.iter().partition(|part| pool.is_needed(**part));
+        // Another copy of the data lacks objects that the service still has.
+        match joined {
+            Some((joining, start))
+                if !spare.is_empty() && joining.is_shipped(&self.archive, start.chain).await? => {}
+            _ => spare.clear(),
+        }
         for manifest in expired {
             if let Some(list) = fetch_list(data, &manifest.id, scratch).await? {
                 for line in read_list(&list)? {
@@ -110,7 +149,7 @@ impl Pruning {
             }
         }
         // A backup of the current chain has expired, so every backup of an earlier chain has too.
-        if let Some(current) = current
+        if let Some((_, current)) = joined
             && expired
                 .iter()
                 .any(|it| it.replica.as_ref().is_some_and(|it| it.chain == current.chain))

@@ -186,7 +186,12 @@ async fn write(
     }
     let vault = source.backends.objects(source.storage).map_err(Failure::usage)?;
     let vault = Place::of(vault, "the vault");
-    let pruning = Pruning::begin(source.storage, source.backends, signers).await;
+    let pruning = match Pruning::begin(source.storage, source.backends, signers).await {
+        Err(outdated) if outdated.code() == REFUSED => {
+            return Err(Failure::refused(format!("no backup was written: {outdated}")));
+        }
+        pruning => pruning,
+    };
     // Do the slow part first, to narrow the window for a concurrent erasure.
     pool.fill(&vault).await?;
     let joining = Joining::begin(source.storage).await?;
@@ -241,7 +246,15 @@ async fn write(
         let Some(pruning) = pruning? else { return Ok(()) };
         let expired =
             Vec::from_iter(earlier.backups.iter().filter(|it| plan.is_expired(&it.id, true)));
-        pruning.finish(&pool, data, &expired, manifest.replica.as_ref(), &copy.data).await
+        pruning
+            .finish(
+                &pool,
+                data,
+                &expired,
+                joining.as_ref().zip(manifest.replica.as_ref()),
+                &copy.data,
+            )
+            .await
     };
     let unpruned = prune.await.err().map(|failure: Failure| {
         format!("the replica could not be checked, and its expired files stay until a later backup: {failure}")
@@ -252,6 +265,9 @@ async fn write(
             "the backup {id} is complete, but expired backups could not be deleted: {failure}"
         ))
     })?;
+    let unreplicated = source.backends.replica.location().filter(|_| manifest.replica.is_none()).map(|location| {
+format!("the service has not been started with --replica {location}, so no replica continues this backup")
+});
     let shared = data.has_credentials_of(keys).then(|| {
         let prefix = BucketRole::BackupKeys.prefix();
         format!(
@@ -267,8 +283,9 @@ place.shares_disk_with(&source.storage.data).then(|| format!("{option} is on the
 });
     let repaired = listed(pool.repaired.iter().copied()).map(|parts| format!("{parts} in --to was damaged, and has been replaced from the vault; check that disk or bucket"));
     let decayed = listed(pool.damaged_in_vault()).map(|parts| format!("{parts} is damaged or missing in the service's vault. The backup has a sound copy under the same name in --to; copy it back"));
-    let warnings =
-        [repaired, decayed, plan.warning, shared, undeleted, unpruned].into_iter().chain(same_disk);
+    let warnings = [repaired, decayed, plan.warning, shared, undeleted, unpruned, unreplicated]
+        .into_iter()
+        .chain(same_disk);
     Ok(Written {
         warnings: warnings.flatten().collect(),
         id,

@@ -47,8 +47,9 @@ pub async fn drill(
     replica: Setting,
     instance_credentials: bool,
 ) -> Result<Drilled, Failure> {
-    let backends = || Backends::new(None, None, None, instance_credentials).map_err(Failure::usage);
-    let (no_stores, with_replica) = (backends()?, backends()?.with_replica(replica));
+    let no_stores =
+        Backends::new(None, None, None, instance_credentials).map_err(Failure::usage)?;
+    let with_replica = no_stores.with_replica(replica);
     let scratch =
         tempfile::Builder::new().prefix("attestry-drill-").tempdir().map_err(|error| {
             Failure::service(format!("a drill needs room for the databases in TMPDIR: {error}"))
@@ -76,8 +77,11 @@ pub async fn drill(
         std::fs::remove_dir_all(&storage.data).map_err(Failure::service)?;
         let mut pair = [&backup.manifest, &neighbor];
         pair.sort_by_key(|it| it.replica.as_ref().map(|it| it.sequences));
-        difference = compare(scratch.path(), source, pair, [&with_replica, &no_stores]).await?;
-        compared = difference.is_none().then(|| pair.map(|it| it.id.clone()));
+        match compare(scratch.path(), source, pair, &with_replica).await? {
+            Comparison::Equal => compared = Some(pair.map(|it| it.id.clone())),
+            Comparison::Differs(how) => difference = Some(how),
+            Comparison::Unrelated => {}
+        }
     }
     let damage = [objects, findings, gap, difference]
         .into_iter()
@@ -97,32 +101,40 @@ pub async fn drill(
     })
 }
 
-/// Replays the replica from the earlier backup to the later one, and says how the result differs from that.
+enum Comparison {
+    Equal,
+    Differs(String),
+    /// One of the backups is of another copy of the data.
+    Unrelated,
+}
+
+/// Replays the replica from the earlier backup to the later one, and compares the result with that.
 async fn compare(
     scratch: &Path,
     (from, keys_from): (&str, &str),
     pair: [&Manifest; 2],
-    backends: [&Backends; 2],
-) -> Result<Option<String>, Failure> {
+    backends: &Backends,
+) -> Result<Comparison, Failure> {
     let [earlier, later] = pair.map(|it| &it.id);
     let target = pair[1].replica.as_ref().map(|it| it.sequences).unwrap_or_default();
     let storages = ["earlier", "later"].map(|name| Storage::new(scratch.join(name), None));
     let mut is_reached = true;
-    for ((manifest, backends), storage) in pair.iter().zip(backends).zip(&storages) {
+    for (manifest, storage) in pair.iter().zip(&storages) {
         let from = format!("{}/{BACKUPS}/{}", root_of(from), manifest.id);
         let problem =
             match Backup::fetch(storage, backends, (&from, keys_from), Until::Reaching(target))
                 .await
             {
+                Ok(fetched) if fetched.is_foreign() => return Ok(Comparison::Unrelated),
                 Ok(fetched) => fetched.followed.and_then(|it| {
-                    is_reached = it.position.sequences == target;
+                    is_reached &= it.position.sequences == target;
                     it.gap
                 }),
                 Err(failure) if failure.code() == REFUSED => Some(failure.to_string()),
                 Err(failure) => return Err(failure),
             };
         if let Some(problem) = problem {
-            return Ok(Some(format!(
+            return Ok(Comparison::Differs(format!(
                 "The replica does not lead from the backup {earlier} to {later}: {problem}."
             )));
         }
@@ -131,12 +143,16 @@ async fn compare(
     for (one, other) in storages[0].databases().iter().zip(&storages[1].databases()) {
         tables.extend(differing_tables(one, other).await.map_err(Failure::service)?);
     }
+    if tables.is_empty() {
+        return Ok(Comparison::Equal);
+    }
     let cause = if is_reached {
         "Something changed the database outside Attestry, or Attestry has a fault"
     } else {
         "The replica may only lack the last changes before that backup; run the drill again once the service has shipped them"
     };
-    Ok((!tables.is_empty()).then(|| {
-        format!("The backup {earlier} and the replica do not give the backup {later}. These tables differ: {}. {cause}.", tables.join(", "))
-    }))
+    Ok(Comparison::Differs(format!(
+        "The backup {earlier} and the replica do not give the backup {later}. These tables differ: {}. {cause}.",
+        tables.join(", ")
+    )))
 }

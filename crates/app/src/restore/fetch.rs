@@ -264,7 +264,11 @@ async fn install(
         Some((archive, position)) => resume::rejoin(storage, archive, backup, position).await?,
         None => state::leave(&storage.databases()).await.map_err(Failure::service)?,
     }
-    Disk::of(&storage.data).note_restore(verified.idle_at).map_err(Failure::service)?;
+    let disk = Disk::of(&storage.data);
+    disk.note_restore(verified.idle_at).map_err(Failure::service)?;
+    if backup.is_complete() {
+        disk.note_backup(backup.manifest.created_at.unix_seconds()).map_err(Failure::service)?;
+    }
     let mut spent = vec![OBJECTS.to_owned()];
     if let Some(database) = backends.database() {
         let (ledger, keyring) = (storage.ledger(), storage.keyring());

@@ -57,6 +57,8 @@ pub(super) struct Followed {
     pub tail: Tail,
     /// The last segment that was read. Those after `tail` begin a cut that was never finished.
     pub last_read: u64,
+    /// Whether the backup is of a copy of the data that the chain did not follow.
+    pub is_foreign: bool,
     pub gap: Option<String>,
 }
 
@@ -85,6 +87,7 @@ pub(super) async fn follow(
         until,
         tail: (start.segment == 0).then_some(Tail::EMPTY),
         last_read: None,
+        is_foreign: false,
     };
     let last = match until {
         Until::Head => promised.map_or(u64::MAX, |promised| promised.max(start.segment)),
@@ -113,7 +116,13 @@ pub(super) async fn follow(
         recipients: replayed.recipients,
         backup: None,
     };
-    Ok(Followed { position, tail, last_read: reader.last_read.unwrap_or(tail).number, gap })
+    Ok(Followed {
+        position,
+        tail,
+        last_read: reader.last_read.unwrap_or(tail).number,
+        is_foreign: reader.is_foreign,
+        gap,
+    })
 }
 
 struct Reader {
@@ -121,6 +130,7 @@ struct Reader {
     until: Until,
     tail: Option<Tail>,
     last_read: Option<Tail>,
+    is_foreign: bool,
 }
 
 impl Reader {
@@ -143,6 +153,10 @@ impl Reader {
                     Ok(()) => {}
                     Err(ReplayError::Broken(reason)) => {
                         return Ok(Some(format!("{name} cannot be applied: {reason}")));
+                    }
+                    Err(error @ ReplayError::Foreign) => {
+                        self.is_foreign = true;
+                        return Ok(Some(format!("{error}, so use another backup")));
                     }
                     Err(error @ ReplayError::Newer) => return Err(Failure::refused(error)),
                     Err(error) => return Err(Failure::service(error)),

@@ -1,8 +1,8 @@
 //! Reads a backup into a directory, and checks it there. No store of a service is touched.
 
-use std::{path::Path, sync::Arc};
+use std::{fs, path::Path, sync::Arc};
 
-use attestry_client::failure::{Failure, REFUSED};
+use attestry_client::failure::{Failure, REFUSED, USAGE};
 use attestry_log::fsck::Findings;
 use attestry_platform::{entropy::OsEntropy, keys::LogSigners};
 use attestry_proof::{hash::Hash, size::LeafIndex};
@@ -60,7 +60,7 @@ pub(super) struct Backup {
 
 impl Backup {
     /// Copies the newest backup, or the one that `from` names, into the data directory. Then it replays the replica, if
-    /// `backends` has one.
+    /// `backends` has one. A backup of an outdated copy of the data does not count as the newest.
     pub async fn fetch(
         storage: &Storage,
         backends: &Backends,
@@ -68,13 +68,32 @@ impl Backup {
         until: Until,
     ) -> Result<Self, Failure> {
         let (source, named) = open(from, BucketRole::Backup, backends)?;
-        let (keys, _) = open(keys_from, BucketRole::BackupKeys, backends)?;
-        let catalog = Catalog::read(&source).await?;
-        let id = named.or(catalog.newest()).ok_or_else(|| {
+        let mut catalog = Catalog::read(&source).await?;
+        let root = (root_of(from), keys_from);
+        loop {
+            let id = named.or(catalog.newest()).ok_or_else(|| {
             Failure::refused(format!(
                 "{source} holds no complete backup: none has a manifest. Check that --from is the --to of the backup"
             ))
         })?;
+            let backup = Box::pin(Self::fetch_one(storage, backends, root, id, until)).await?;
+            catalog.backups.retain(|it| it.id != backup.id);
+            if named.is_some() || !backup.is_foreign() || catalog.backups.is_empty() {
+                return Ok(backup);
+            }
+            fs::remove_dir_all(storage.data.join(BACKUP_KEK)).map_err(Failure::service)?;
+        }
+    }
+
+    async fn fetch_one(
+        storage: &Storage,
+        backends: &Backends,
+        (from, keys_from): (&str, &str),
+        id: &str,
+        until: Until,
+    ) -> Result<Self, Failure> {
+        let (source, _) = open(from, BucketRole::Backup, backends)?;
+        let (keys, _) = open(keys_from, BucketRole::BackupKeys, backends)?;
         let target = Place::directory(&storage.data)?;
         let (manifest, signers) = fetch_keys(storage, (&source, &keys, &target), id).await?;
         for file in FILES {
@@ -135,6 +154,11 @@ impl Backup {
             followed,
             replayed,
         })
+    }
+
+    /// Whether it was taken from a copy of the data that the replica did not follow.
+    pub fn is_foreign(&self) -> bool {
+        self.followed.as_ref().is_some_and(|it| it.is_foreign)
     }
 
     /// Whether the databases have everything that was acknowledged.
@@ -254,7 +278,11 @@ async fn open_replica(
 ) -> Result<Option<Archive>, Failure> {
     let Some(location) = backends.replica.location() else { return Ok(None) };
     let archive = Archive::open(location, backends, signers, false)?;
-    if archive.is_own().await? {
+    let is_own = archive.is_own().await.map_err(|failure| match failure.code() {
+USAGE => Failure::usage(format!("{archive} is not this backup's replica. Check --from and --replica. If the log got new keys after the backup, use a newer one, or give --replica none")),
+_ => failure,
+});
+    if is_own? {
         return Ok(Some(archive));
     }
     Err(Failure::usage(format!(

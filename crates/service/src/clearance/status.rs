@@ -55,6 +55,19 @@ impl ClearanceService {
         Ok(is_behind)
     }
 
+    /// Publishes the statuses that are due now, and makes no decision.
+    ///
+    /// # Errors
+    /// A failing store or log.
+    pub(crate) async fn publish_all_statuses(&self) -> Result<(), ServiceError> {
+        let due = self.kernel.ledger.people().submissions_due(u32::MAX).await?;
+        for page in due.chunks(PAGE as usize) {
+            let publish = |id| async move { left_for_later(id, self.publish_status(id).await) };
+            in_sets(page.iter().map(|record| publish(record.id))).await;
+        }
+        Ok(())
+    }
+
     /// Makes the decisions that are due in a program, so that a release does not omit work that only waits for one.
     ///
     /// # Errors

@@ -23,6 +23,9 @@ pub enum ReplayError {
     /// The chain cannot be followed from here.
     #[error("{0}")]
     Broken(String),
+    /// The backup was taken from a copy of the data that the chain did not follow.
+    #[error("the backup has changes that the replica's service never made")]
+    Foreign,
     #[error("a newer version of Attestry wrote the replica; restore with that version")]
     Newer,
     /// The copy's disk failed.
@@ -182,15 +185,14 @@ impl Target {
         Ok(())
     }
 
-    /// A backup can hold transactions that were never shipped. A restore from an earlier one reuses their numbers.
+    /// A backup can hold transactions that were never shipped, and whose numbers another copy of the data has used.
     async fn require_same(&mut self, shipped: &Queued) -> Result<(), ReplayError> {
         let other = sqlx::query("SELECT 1 FROM replica_queue WHERE sequence = ? AND record <> ?");
         let other = other.bind(signed(shipped.sequence)).bind(&shipped.record);
         if other.fetch_optional(&mut *self.connection).await?.is_none() {
             return Ok(());
         }
-        let reason = "the chain was continued from an earlier backup, so restore that one";
-        Err(ReplayError::Broken(reason.to_owned()))
+        Err(ReplayError::Foreign)
     }
 
     /// An upgrade comes between two runs of the service, and so after everything that the earlier one wrote.

@@ -7,7 +7,9 @@ use sqlx::{
 };
 use uuid::Uuid;
 
-use super::{Database, Files, KeyPair, Sequences, capture::enqueue, record::Writer, signed};
+use super::{
+    Database, Files, KeyPair, Queued, Sequences, capture::enqueue, record::Writer, signed,
+};
 use crate::{ledger::StoreError, sqlite::pool::BUSY_TIMEOUT};
 
 /// Where the databases are in a chain.
@@ -139,20 +141,26 @@ pub async fn leave(files: &Files) -> Result<(), StoreError> {
     left.await.map(drop)
 }
 
-/// Has later records encrypted for a new backup's keys, and gives those keys to the backups before it.
+/// Has later records encrypted for a new backup's keys, and gives those keys to the backups before it. Returns the
+/// ledger's record of that, unless this is the chain's first backup.
 ///
 /// # Errors
 /// A failing database.
-pub async fn hand_over(files: &Files, keys: &KeyPair) -> Result<(), StoreError> {
+pub async fn hand_over(files: &Files, keys: &KeyPair) -> Result<Option<Queued>, StoreError> {
     let handed = on_both(files, WRITE, async |database, connection| {
         let schema = sqlx::query_scalar("SELECT max(version) FROM _sqlx_migrations");
         let mut record = Writer::new(schema.fetch_one(&mut *connection).await?);
         record.successor(keys);
         enqueue(connection, database, &record, (0, 0)).await?;
+        let last = sqlx::query_as(
+            "SELECT sequence, record FROM replica_queue ORDER BY sequence DESC LIMIT 1",
+        );
+        let last = last.fetch_optional(&mut *connection).await?;
         let update = sqlx::query("UPDATE replica_state SET recipient = ?").bind(keys.public());
-        update.execute(connection).await.map(drop)
+        update.execute(connection).await?;
+        Ok(last.map(|(sequence, record)| Queued { database, sequence, record }))
     });
-    handed.await.map(drop)
+    Ok(handed.await?.into_iter().next().flatten())
 }
 
 /// Records that a sound backup has joined this chain.

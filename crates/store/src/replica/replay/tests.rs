@@ -140,5 +140,5 @@ async fn a_backup_with_a_transaction_that_the_chain_replaced_is_not_continued() 
     let mut replay = Replay::open(&scene.live, Uuid::max(), [0, 1], &scene.keys).await.unwrap();
     replay.apply(&own).await.unwrap();
     let refused = replay.apply(&Queued { record: b"another".to_vec(), ..own }).await;
-    assert!(refused.unwrap_err().to_string().contains("an earlier backup"));
+    assert!(matches!(refused, Err(ReplayError::Foreign)));
 }
