@@ -15,6 +15,7 @@ use super::{
     site::{Engine, ReplicaKind, Site, Stores},
 };
 use crate::{
+    api::support::AUDIENCE,
     cli::support::{DONE, REFUSED, Run, SERVICE, USAGE, attestry, finish, names},
     support::{
         directory::copy_tree,
@@ -198,7 +199,9 @@ async fn a_restore_fences_the_old_machine_and_keeps_what_was_never_logged() {
     }
     let (to, keys) = (site.at("backups"), site.at("keys"));
     let backup = ["backup", "--data", &site.at("old/data"), "--to", &to, "--keys-to", &keys];
-    fails(finish(site.bare_command(0, &backup)), REFUSED, "another copy");
+    for more in [&[][..], &["--replica", "none"]] {
+        fails(finish(site.bare_command(0, &[&backup, more].concat())), REFUSED, "another copy");
+    }
     // The same backup reaches across the first restore, and across the new machine's keys.
     site.start_node(0);
     site.ask(0);
@@ -247,6 +250,29 @@ async fn a_damaged_replica_is_named_and_needs_a_successor_from_its_last_sound_po
     assert_eq!(health(&site).await["replica"], "unprotected");
     site.back_up();
     site.require_replicated().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_erasure_under_an_abandoned_successor_is_repeated_and_is_no_finding() {
+    let (mut site, mut observer) = replicated(ReplicaKind::Directory).await;
+    for _ in 0..40 {
+        assert!(observer.attest(&site).await);
+    }
+    site.kill_all();
+    let (second, away) = (segments(&site)[1].clone(), site.at("away"));
+    fs::rename(&second, &away).unwrap();
+    fs::remove_dir_all(site.data(0)).unwrap();
+    site.restore(&["--successor", "log.test/second", "--yes"]).exits(DONE);
+    site.start_node(0);
+    site.ask(0);
+    AUDIENCE.set("log.test/second");
+    site.erase(site.cast.doomed[0]).await;
+    site.kill_all();
+    fs::rename(&away, &second).unwrap();
+    fs::remove_dir_all(site.data(0)).unwrap();
+    let restored = site.restore(&["--successor", "log.test/third", "--yes"]).exits(DONE).json();
+    assert_eq!(restored["applied"]["erasures"], 1, "{restored}");
+    site.run(&["fsck"]).exits(DONE);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -321,6 +347,8 @@ async fn a_backup_of_a_copy_of_the_data_deletes_no_file_and_is_passed_over() {
     site.back_up();
     assert!(!arriving.exists());
     drill(&site).exits(DONE);
+    fs::remove_file(site.at("copy/data/replica.txt")).unwrap();
+    fails(finish(site.bare_command(0, &backup)), REFUSED, "outdated copy");
 }
 
 /// Reads a segment as the manual describes it.
@@ -399,6 +427,8 @@ async fn once_the_backups_before_an_erasure_have_expired_nothing_is_left_that_de
             "2020-01-01T00:00:00Z",
         );
     }
+    // The drill leaves out backups whose part of the chain may be pruned.
+    assert!(drill(&site).exits(DONE).json()["compared"].is_null());
     assert_eq!(site.back_up()["expired"].as_array().unwrap().len(), 2);
     assert!(!before_erasure[0].exists() && !uploaded.is_empty());
     assert_eq!(names(&site.home.path().join("replica/objects")), [""; 0]);

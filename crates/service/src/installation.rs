@@ -177,7 +177,7 @@ impl Replication {
                 "it is unavailable, so writes are refused",
                 "Check --replica, and its disk or the AWS_* variables.",
             ),
-            Self::Current => Finding::ok("it continues the last backup"),
+            Self::Current => Finding::ok("it continues the last backup; only a drill checks the files in it"),
         }
     }
 }

@@ -22,7 +22,6 @@ use crate::{
     backends::Backends,
     config::Storage,
     replica::{
-        Setting,
         archive::{Archive, Found},
         locate, setting,
     },
@@ -111,9 +110,7 @@ impl Pruning {
         backends: &Backends,
         signers: &LogSigners,
     ) -> Result<Option<Self>, Failure> {
-        let location =
-            setting::recorded(storage)?.filter(|_| !matches!(backends.replica, Setting::Off));
-        let Some(location) = location else { return Ok(None) };
+        let Some(location) = setting::recorded(storage)? else { return Ok(None) };
         let archive = Archive::open(&location, backends, signers, false)?;
         locate(storage, &archive, true).await?;
         let parts = Pool::read(&archive.place).await?.parts().collect();

@@ -12,7 +12,7 @@ pub(super) mod manifest;
 pub(super) mod place;
 pub(super) mod pool;
 mod repair;
-mod retention;
+pub(super) mod retention;
 
 use std::{
     collections::BTreeMap,
@@ -211,6 +211,17 @@ async fn write(
         }
     };
 
+    // Its keys would outlast the deadline of what the current copy has erased.
+    if let Some(longer) = earlier
+        .backups
+        .iter()
+        .find(|it| it.origin == checked.origin && it.size > checked.head.size.0)
+    {
+        return Err(Failure::refused(format!(
+            "no backup was written, because the data is an outdated copy: it has {} entries, and the backup {} has {}. Check --data and --database",
+            checked.head.size, longer.id, longer.size
+        )));
+    }
     let (staged, mut files) = (Place::directory(&copy.data)?, BTreeMap::new());
     for file in FILES {
         let target = in_backup(&id, file);
@@ -242,6 +253,7 @@ async fn write(
         .await
         .map_err(Failure::service)?;
     }
+    let is_replica_checked = matches!(pruning, Ok(Some(_)));
     let prune = async {
         let Some(pruning) = pruning? else { return Ok(()) };
         let expired =
@@ -265,8 +277,8 @@ async fn write(
             "the backup {id} is complete, but expired backups could not be deleted: {failure}"
         ))
     })?;
-    let unreplicated = source.backends.replica.location().filter(|_| manifest.replica.is_none()).map(|location| {
-format!("the service has not been started with --replica {location}, so no replica continues this backup")
+    let unreplicated = source.backends.replica.location().filter(|named| manifest.replica.as_ref().is_none_or(|it| it.location != *named)).map(|location| {
+format!("the service was not started with --replica {location}, so that replica does not continue this backup")
 });
     let shared = data.has_credentials_of(keys).then(|| {
         let prefix = BucketRole::BackupKeys.prefix();
@@ -297,7 +309,7 @@ place.shares_disk_with(&source.storage.data).then(|| format!("{option} is on the
         delete_keys_by: timestamp(now + TimeDelta::days(KEY_BACKUPS_KEPT_DAYS))?,
         expired,
         damage: checked.damage,
-        replica: manifest.replica.map(|it| it.location),
+        replica: manifest.replica.filter(|_| is_replica_checked).map(|it| it.location),
     })
 }
 

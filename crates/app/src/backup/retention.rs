@@ -17,7 +17,7 @@ use super::{
 };
 
 /// Leaves five days for a missed run.
-const KEPT: TimeDelta = TimeDelta::days(30);
+pub(crate) const KEPT: TimeDelta = TimeDelta::days(30);
 const DEADLINE: TimeDelta = TimeDelta::days(KEY_BACKUPS_KEPT_DAYS);
 /// After this time, a backup without a manifest is no longer being written.
 const UNFINISHED_KEPT: TimeDelta = TimeDelta::days(1);

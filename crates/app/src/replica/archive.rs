@@ -64,7 +64,7 @@ impl Archive {
     ) -> Result<Self, Failure> {
         if !is_new && !location.contains("://") && !Path::new(location).is_dir() {
             return Err(Failure::usage(format!(
-                "the replica's directory {location} does not exist. Mount its disk, or check --replica. If it is lost, give --replica none"
+                "the replica's directory {location} does not exist. Mount its disk, or check --replica. If it is lost, give `serve` or `restore` the option --replica none"
             )));
         }
         let place = Place::open(location, BucketRole::Replica, backends)?;

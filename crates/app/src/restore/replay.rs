@@ -77,7 +77,7 @@ pub(super) async fn follow(
         Found::Sound(head) if head.chain == start.chain => Ok(head.segment),
         Found::Sound(_) => Err("the service began a new chain there after this backup"),
         Found::Missing => {
-            Err("its head is missing, or was ended by --replica none or a succession")
+            Err("its head is missing, or was ended by a move, --replica none or a succession")
         }
         Found::Damaged => Err("its head is damaged, or is signed with other keys"),
     };

@@ -4,7 +4,11 @@ use std::{fs, path::Path, sync::Arc};
 
 use attestry_client::failure::{Failure, REFUSED, USAGE};
 use attestry_log::fsck::Findings;
-use attestry_platform::{entropy::OsEntropy, keys::LogSigners};
+use attestry_platform::{
+    clock::{Clock as _, SystemClock},
+    entropy::OsEntropy,
+    keys::LogSigners,
+};
 use attestry_proof::{hash::Hash, size::LeafIndex};
 use attestry_store::{
     files::Files,
@@ -29,6 +33,7 @@ use crate::{
         },
         place::Place,
         pool::{COPIES_AT_ONCE, Part, read_list},
+        retention::KEPT,
     },
     config::Storage,
     origin,
@@ -173,7 +178,11 @@ impl Backup {
         let position = |it: &Manifest| {
             it.replica.as_ref().filter(|it| it.chain == own.chain).map(|it| it.sequences)
         };
-        others.retain(|it| it.id != self.id && position(it).is_some());
+        // A backup to another destination may have pruned what follows an expired one.
+        let expired = (SystemClock.now() - KEPT).timestamp();
+        others.retain(|it| {
+            it.id != self.id && position(it).is_some() && it.created_at.unix_seconds() > expired
+        });
         others.sort_by_key(position);
         let next = others.iter().position(|it| position(it) > Some(own.sequences));
         Ok(match next {

@@ -9,18 +9,65 @@ use attestry_store::{
     confidential::{ColumnCipher as _, MASKED},
     files::ObjectId,
     ledger::StoreError,
+    sets::in_sets,
 };
 use attestry_vault::{KeysError, StoredPart, Vault, VaultError};
 use futures_util::StreamExt as _;
+use tokio::sync::Semaphore;
 use uuid::Uuid;
 
-use super::{Check, Progress, ROWS_PER_PAGE};
+use super::{Check, Progress, ROWS_PER_PAGE, Subject};
 
 /// Digests asked about at a time.
 const DIGESTS_PER_QUESTION: usize = 8192;
 
 /// Orphans that are named one by one.
 const ORPHANS_NAMED_MAX: usize = 100;
+
+/// Files that are decrypted at the same time. Each holds about a MiB.
+const DECRYPTED_AT_ONCE: u32 = 16;
+static DECRYPTING: Semaphore = Semaphore::const_new(DECRYPTED_AT_ONCE as usize);
+
+/// What reading one file's records, and perhaps its content, gave.
+struct FileCheck {
+    object: ObjectId,
+    sha256: Hash,
+    /// The submission under which the keyring has the object's key.
+    key_subject: Option<Vec<u8>>,
+    /// The hash of the content, if that was decrypted.
+    content: Result<Option<Hash>, VaultError>,
+}
+
+impl FileCheck {
+    /// Returns `None` for a malformed row.
+    async fn run(
+        checked: &Subject<'_>,
+        vault: &Vault,
+        row: &RawFile,
+    ) -> Result<Option<Self>, StoreError> {
+        let (Ok(subject), Some(name), Ok(object)) = (
+            Uuid::from_slice(&row.subject),
+            Hash::from_slice(&row.sha256),
+            Uuid::from_slice(&row.object),
+        ) else {
+            return Ok(None);
+        };
+        let sha256 = Check::digest_of(vault, subject, object, name).await;
+        let object = ObjectId(object);
+        let key_subject = match checked.keyring {
+            Some(keyring) => keyring.object_subject(object).await?,
+            None => None,
+        };
+        let content = match vault.check_record(subject, (sha256, name)).await {
+            Ok(()) if checked.open_files => {
+                let _turn = DECRYPTING.acquire().await;
+                vault.hash_file(subject, sha256).await.map(Some)
+            }
+            record => record.map(|()| None),
+        };
+        Ok(Some(Self { object, sha256, key_subject, content }))
+    }
+}
 
 impl Check<'_> {
     /// Compares records, keys and objects with each other.
@@ -101,23 +148,27 @@ impl Check<'_> {
             let page = keyring.submission_keys(after.as_deref(), ROWS_PER_PAGE).await?;
             let Some(last) = page.last() else { break };
             after = Some(last.clone());
-            for subject in &page {
-                let place = || Place::bytes("submission_keys", subject);
-                match Uuid::from_slice(subject) {
-                    Err(_) => self.findings.report(place(), "its ID is malformed"),
-                    Ok(id) => {
-                        match vault.existing_key(id).await {
-                            // What was erased, or left without a statement. Where something is on
-                            // record that it sealed, it is missed there.
-                            Ok(_) | Err(KeysError::Destroyed { .. }) => {}
-                            Err(error) => self.findings.report(place(), error),
-                        }
-                        match vault.check_files_key(id).await {
-                            Ok(()) | Err(KeysError::Destroyed { .. }) => {}
-                            Err(error) => {
-                                self.findings.report(Place::bytes("files_keys", subject), error);
-                            }
-                        }
+            let open = |subject: &Vec<u8>| {
+                let id = Uuid::from_slice(subject).ok();
+                async move {
+                    Some((
+                        vault.existing_key(id?).await.err(),
+                        vault.check_files_key(id?).await.err(),
+                    ))
+                }
+            };
+            for (subject, errors) in page.iter().zip(in_sets(page.iter().map(open)).await) {
+                let Some((of_payloads, of_files)) = errors else {
+                    self.findings
+                        .report(Place::bytes("submission_keys", subject), "its ID is malformed");
+                    continue;
+                };
+                for (table, error) in [("submission_keys", of_payloads), ("files_keys", of_files)] {
+                    // A key that was destroyed is missed where something that it encrypted is still on record.
+                    if let Some(error) =
+                        error.filter(|it| !matches!(it, KeysError::Destroyed { .. }))
+                    {
+                        self.findings.report(Place::bytes(table, subject), error);
                     }
                 }
             }
@@ -149,49 +200,45 @@ impl Check<'_> {
             let page = self.subject.ledger.files(from, ROWS_PER_PAGE).await?;
             let Some(last) = page.last() else { return Ok(()) };
             after = Some((last.subject.clone(), last.sha256.clone()));
-            for row in &page {
-                self.file(vault, row).await?;
+            let subject = self.subject;
+            let read = in_sets(page.iter().map(|row| FileCheck::run(subject, vault, row))).await;
+            for (row, read) in page.iter().zip(read) {
+                match read? {
+                    Some(read) => self.report_file(row, read),
+                    None => self.findings.report(
+                        Place::pair("files", &row.subject, &row.sha256),
+                        "a column is malformed",
+                    ),
+                }
             }
             (self.progress)(Progress { step: "files", done: self.checked.files, total: None });
         }
     }
 
-    async fn file(&mut self, vault: &Vault, row: &RawFile) -> Result<(), StoreError> {
-        let place = || Place::pair("files", &row.subject, &row.sha256);
-        let (Ok(subject), Some(sha256), Ok(object)) = (
-            Uuid::from_slice(&row.subject),
-            Hash::from_slice(&row.sha256),
-            Uuid::from_slice(&row.object),
-        ) else {
-            self.findings.report(place(), "a column is malformed");
-            return Ok(());
-        };
+    fn report_file(&mut self, row: &RawFile, check: FileCheck) {
         self.checked.files += 1;
-        let (name, sha256) = (sha256, Self::digest_of(vault, subject, object, sha256).await);
-        let place = || Place::pair("files", &row.subject, sha256.as_bytes());
-        self.object_key(&row.subject, ObjectId(object)).await?;
-        let checked = vault.check_record(subject, (sha256, name)).await;
-        if let Err(error) = checked {
-            self.broken(place(), &error);
-            return Ok(());
-        }
-        if self.subject.open_files {
-            match vault.hash_file(subject, sha256).await {
-                Ok(found) if found == sha256 => self.checked.files_opened += 1,
-                Ok(found) => {
-                    self.findings.report(place(), format_args!("its content has SHA-256 {found}"))
-                }
-                Err(error) => self.broken(place(), &error),
+        let place = Place::pair("files", &row.subject, check.sha256.as_bytes());
+        self.report_key_subject(&row.subject, check.object, check.key_subject);
+        match check.content {
+            Ok(None) => {}
+            Ok(Some(found)) if found == check.sha256 => self.checked.files_opened += 1,
+            Ok(Some(found)) => {
+                self.findings.report(place, format_args!("its content has SHA-256 {found}"))
             }
+            Err(error) => self.broken(place, &error),
         }
-        Ok(())
     }
 
     /// The key of an object is erased with its submission, so it must be filed under it.
     async fn object_key(&mut self, subject: &[u8], object: ObjectId) -> Result<(), StoreError> {
         let Some(keyring) = self.subject.keyring else { return Ok(()) };
-        if let Some(found) = keyring.object_subject(object).await?.filter(|found| found != subject)
-        {
+        let found = keyring.object_subject(object).await?;
+        self.report_key_subject(subject, object, found);
+        Ok(())
+    }
+
+    fn report_key_subject(&mut self, subject: &[u8], object: ObjectId, found: Option<Vec<u8>>) {
+        if let Some(found) = found.filter(|found| found != subject) {
             let place = Place::row("object_keys", object);
             let (found, required) =
                 (Place::bytes("submission", &found), Place::bytes("submission", subject));
@@ -200,7 +247,6 @@ impl Check<'_> {
                 format_args!("it is stored under {found}, but its file belongs to {required}"),
             );
         }
-        Ok(())
     }
 
     /// A file that cannot be read, at the place of the file; the error names object and part.
@@ -263,9 +309,10 @@ impl Check<'_> {
             let page = self.subject.ledger.manifests(from, ROWS_PER_PAGE).await?;
             let Some(last) = page.last() else { return Ok(()) };
             after = Some((last.submission.clone(), last.commitment.clone()));
-            for row in &page {
+            let read = in_sets(page.iter().map(|row| self.manifest(vault, row))).await;
+            for (row, read) in page.iter().zip(read) {
                 let place = || Place::pair("manifests", &row.submission, &row.commitment);
-                match self.manifest(vault, row).await {
+                match read {
                     Ok(missing) if missing.is_empty() => {}
                     Ok(missing) => self.missing(row, &missing).await?,
                     Err(problem) => self.findings.report(place(), problem),
@@ -301,6 +348,9 @@ impl Check<'_> {
         if file.size > MAX_OPENINGS_BYTES as u64 {
             return Err(format!("its openings have {} bytes", file.size));
         }
+        // Large lists are held one at a time.
+        let _turn =
+            DECRYPTING.acquire_many(if file.size > 1 << 20 { DECRYPTED_AT_ONCE } else { 1 }).await;
         let stream =
             vault.open_file(submission, openings, None).await.map_err(|error| error.to_string())?;
         let bytes = stream.into_bytes().await.map_err(|error| error.to_string())?;

@@ -62,8 +62,12 @@ impl Check<'_> {
             let problem = "is missing, but the log entry at that position ordered it";
             self.findings.report(Place::row("erasures", index), problem);
         }
-        // Orders beyond a restored size may be lost. The restore gave them again.
-        let restored = self.lineage.successions().first().map_or(u64::MAX, |it| it.size);
+        // Orders beyond a restored size may be lost, and the restore gave them again. The log does not say where an
+        // abandoned successor began.
+        let shared = |it: &attestry_proof::payload::succession::Succession| {
+            if it.abandoned.is_empty() { it.size } else { 0 }
+        };
+        let restored = self.lineage.successions().iter().map(shared).min().unwrap_or(u64::MAX);
         let is_unknown = |at: u64| at < restored && !facts.orders.contains(&at);
         for record in journal.iter().filter(|it| is_unknown(it.ordered.0)) {
             let problem = format!(
