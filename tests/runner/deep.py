@@ -201,7 +201,7 @@ GROUPS = {
     "sweeps": Group("longer fuzzing, property tests and damage sweeps", _sweeps),
     "fuzzing": Group("ten minutes of coverage-guided fuzzing for each of 16 parsers", _fuzzing),
     "journeys": Group("long journeys and 40 more seeds of the model test", _journeys),
-    "faults": Group("500 fault schedules", _faults),
+    "faults": Group("500 fault schedules, and 500 with a replica", _faults, tools.SERVERS),
     "postgres": Group("all API tests on PostgreSQL, and more of them on a node", _postgres),
     "servers": Group("three nodes with nginx, MinIO and Vault", _servers, tools.SERVERS),
     "clients": Group("the Python packages, generated clients, Schemathesis and dataset loaders", _clients),

@@ -121,7 +121,8 @@ impl Site {
             self.server(),
             &self.cast.officer,
             &shown,
-            &Step::new("remediating", "erasure-approved"),
+            // A restored case needs the reason.
+            &Step::new("remediating", "erasure-approved").because("The decision stands."),
         ))
     }
 
