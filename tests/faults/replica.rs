@@ -6,6 +6,7 @@ use std::{
     sync::atomic::Ordering,
 };
 
+use attestry_log::guard::DirectoryLock;
 use attestry_store::replica::{Database, KeyPair, Queued, Replay};
 use serde_json::{Value, json};
 use sqlx::{ConnectOptions as _, sqlite::SqliteConnectOptions};
@@ -25,6 +26,8 @@ use crate::{
 };
 
 const SERVE: [&str; 3] = ["serve", "--listen", "127.0.0.1:0"];
+
+const NEW_KEYS: [&str; 4] = ["--successor", "log.test/second", "--new-keys", "--yes"];
 
 async fn replicated(kind: ReplicaKind) -> (Site, Observer) {
     let mut site = Site::start(Engine::Sqlite, Stores::Local).await;
@@ -121,7 +124,7 @@ async fn the_service_says_when_it_is_protected_and_a_forgotten_option_is_refused
     site.ask(0);
     assert_eq!(health(&site).await["replica"], "none");
     site.kill_all();
-    fails(bare(&site, &restore, &["--replica", &replica]), REFUSED, "its head is missing");
+    fails(bare(&site, &restore, &["--replica", &replica]), REFUSED, "it was ended");
     site.replica = Some(place);
     site.start_node(0);
     site.ask(0);
@@ -201,6 +204,10 @@ async fn a_restore_fences_the_old_machine_and_keeps_what_was_never_logged() {
     let backup = ["backup", "--data", &site.at("old/data"), "--to", &to, "--keys-to", &keys];
     for more in [&[][..], &["--replica", "none"]] {
         fails(finish(site.bare_command(0, &[&backup, more].concat())), REFUSED, "another copy");
+    }
+    for more in [&[][..], &["--replica", "none"], &NEW_KEYS] {
+        let restore = ["restore", "--data", &site.at("old/data")];
+        fails(finish(site.bare_command(0, &[&restore, more].concat())), REFUSED, "another copy");
     }
     // The same backup reaches across the first restore, and across the new machine's keys.
     site.start_node(0);
@@ -349,6 +356,31 @@ async fn a_backup_of_a_copy_of_the_data_deletes_no_file_and_is_passed_over() {
     drill(&site).exits(DONE);
     fs::remove_file(site.at("copy/data/replica.txt")).unwrap();
     fails(finish(site.bare_command(0, &backup)), REFUSED, "outdated copy");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn new_keys_need_an_idle_replica_and_end_its_chain_for_every_copy() {
+    let (mut site, mut observer) = replicated(ReplicaKind::Directory).await;
+    assert!(observer.attest(&site).await);
+    site.require_replicated().await;
+    for name in ["data", "data.guard"] {
+        copy_tree(&site.home.path().join(name), &site.home.path().join("copy").join(name));
+    }
+    let (copy, replica) = (site.at("copy/data"), site.at("replica"));
+    let busy = DirectoryLock::acquire(Path::new(&replica)).unwrap();
+    fails(
+        finish(site.bare_command(0, &[&["restore", "--data", &copy][..], &NEW_KEYS].concat())),
+        USAGE,
+        "in use",
+    );
+    drop(busy);
+
+    site.run(&[&["restore"][..], &NEW_KEYS].concat()).exits(DONE);
+    let old = ["--data", &copy, "--replica", &replica];
+    fails(finish(site.bare_command(0, &[&SERVE[..], &old].concat())), SERVICE, "other keys");
+    site.start_node(0);
+    site.ask(0);
+    assert_eq!(health(&site).await["replica"], "unprotected");
 }
 
 /// Reads a segment as the manual describes it.

@@ -28,8 +28,7 @@ use crate::{
 const OWNER: &str = "owner";
 const CHAINS: &str = "chains";
 const HEAD: &str = "head";
-/// Stands for no head, since the service may not be allowed to delete one.
-const ENDED: Head = Head { chain: Uuid::nil(), segment: 0 };
+
 /// Keeps directories small.
 const SEGMENTS_PER_FOLDER: u64 = 10_000;
 /// A segment has at least one whole transaction, which SQLite limits to about this size.
@@ -147,10 +146,7 @@ impl Archive {
     }
 
     pub async fn head(&self) -> Result<Found<Head>, Failure> {
-        let head = self
-            .read(HEAD, |bytes| Head::verified(bytes, &self.signers.service.public_key()))
-            .await?;
-        Ok(if matches!(head, Found::Sound(ENDED)) { Found::Missing } else { head })
+        self.read(HEAD, |bytes| Head::verified(bytes, &self.signers.service.public_key())).await
     }
 
     pub async fn write_head(&self, head: Head) -> Result<(), Failure> {
@@ -160,7 +156,7 @@ impl Archive {
 
     /// Makes sure that no restore takes the current chain for the whole history.
     pub async fn end_chain(&self) -> Result<(), Failure> {
-        self.write_head(ENDED).await
+        self.write_head(Head::ENDED).await
     }
 
     pub async fn segment(

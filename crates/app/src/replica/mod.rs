@@ -141,7 +141,7 @@ pub(crate) async fn locate(
     let head = archive.head().await?;
     match (state::read(&storage.databases()).await.map_err(Failure::service)?, &head) {
         // An earlier replica of this data, whose chain was ended.
-        (Some(_), Found::Missing) if !is_recorded => Ok(None),
+        (Some(_), Found::Missing | Found::Sound(Head::ENDED)) if !is_recorded => Ok(None),
         (Some(position), _) => {
             Ok(Some((position.clone(), find_tail(archive, &head, &position).await?)))
         }
@@ -180,6 +180,9 @@ async fn mark_ended(
     if let Some(location) = setting::recorded(storage)?.filter(|_| position.is_some()) {
         let end_chain = async {
             let archive = Archive::open(&location, backends, signers, false)?;
+            if matches!(archive.head().await?, Found::Sound(Head::ENDED)) {
+                return Ok(());
+            }
             // An outdated copy of the data must neither end the chain nor go on without it.
             locate(storage, &archive, true).await?;
             let _lock = archive.lock()?;

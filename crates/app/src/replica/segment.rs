@@ -113,6 +113,9 @@ pub(crate) struct Head {
 }
 
 impl Head {
+    /// The head of a place whose log has left it.
+    pub const ENDED: Self = Self { chain: Uuid::nil(), segment: 0 };
+
     pub fn signed(self, signer: &dyn Signer) -> Result<Vec<u8>, SignError> {
         let mut bytes = [HEAD, self.chain.as_bytes(), &self.segment.to_be_bytes()].concat();
         sign(HEAD, &mut bytes, signer).map(|_| bytes)

@@ -66,7 +66,7 @@ async fn tail_at(archive: &Archive, chain: Uuid, segment: u64) -> Result<Tail, F
 
 pub(super) fn superseded(archive: &Archive) -> Failure {
     Failure::refused(format!(
-        "the replica {archive} was written from another copy of this log's data, so this copy is outdated, and serving it would fork the log. Use the other copy, or restore from the replica"
+        "the replica {archive} was written or ended from another copy of this log's data, so this copy is outdated, and serving it would fork the log. Use the other copy, or restore from the replica"
     ))
 }
 
@@ -87,6 +87,7 @@ impl Shipper {
         {
             let mut tail = self.tail.lock().await;
             self.archive.require_owner().await?;
+            self.archive.is_own().await?;
             if !self.archive.has_segment(self.chain, tail.number).await? {
                 return Err(lacks(&self.archive, self.chain, tail.number));
             }
@@ -152,7 +153,13 @@ impl Shipper {
                     return Err(superseded(&self.archive));
                 }
                 Found::Sound(_) => {}
-                Found::Missing | Found::Damaged => self.mark().await?,
+                // A head that is signed with other keys comes with another owner.
+                Found::Missing | Found::Damaged if self.archive.is_own().await? => {
+                    self.mark().await?
+                }
+                Found::Missing | Found::Damaged => {
+                    return Err(lacks(&self.archive, self.chain, last));
+                }
             }
             if !self.archive.has_segment(self.chain, last).await? {
                 return Err(lacks(&self.archive, self.chain, last));

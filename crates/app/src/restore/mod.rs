@@ -139,7 +139,11 @@ async fn in_place(
     if found.as_ref().is_none_or(|it| it.successor.is_none()) {
         stores::require_own_buckets(&backends, &signers, Vec::new).await?;
     }
-    stores::require_idle(storage, &backends, None).await?;
+    let mut replica = None;
+    if found.is_none() {
+        replica = Box::pin(resume::require_current(storage, &backends, &signers)).await?;
+    }
+    stores::require_idle(storage, &backends, replica.as_ref()).await?;
     if let Some(progress) = found {
         return Ok((lock, backends, progress));
     }

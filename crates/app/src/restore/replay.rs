@@ -14,7 +14,7 @@ use crate::{
     replica::{
         archive::{Archive, Found, segment_name},
         escrow::Escrow,
-        segment::{Kind, Segment, Tail},
+        segment::{Head, Kind, Segment, Tail},
     },
 };
 
@@ -75,10 +75,9 @@ pub(super) async fn follow(
     let head = archive.head().await?;
     let promised = match head {
         Found::Sound(head) if head.chain == start.chain => Ok(head.segment),
+        Found::Sound(Head::ENDED) => Err("it was ended, by a move, --replica none or a succession"),
         Found::Sound(_) => Err("the service began a new chain there after this backup"),
-        Found::Missing => {
-            Err("its head is missing, or was ended by a move, --replica none or a succession")
-        }
+        Found::Missing => Err("its head is missing"),
         Found::Damaged => Err("its head is damaged, or is signed with other keys"),
     };
     let replay = Replay::open(&storage.databases(), start.chain, start.sequences, keys).await;

@@ -1,6 +1,6 @@
 //! What a restore does to the replica: it continues a complete chain, and ends any other.
 
-use attestry_client::failure::Failure;
+use attestry_client::failure::{Failure, REFUSED};
 use attestry_platform::keys::LogSigners;
 use attestry_store::{
     ledger::Ledger as _,
@@ -15,11 +15,38 @@ use crate::{
     replica::{
         Setting,
         archive::Archive,
-        guard,
+        guard, locate,
         segment::{Head, Kind},
         setting,
     },
 };
+
+/// The replica of the data that is in place, once it has shown that this data is not an outdated copy. A guard that was
+/// copied with the data would not show that.
+pub(super) async fn require_current(
+    storage: &Storage,
+    backends: &Backends,
+    signers: &LogSigners,
+) -> Result<Option<Archive>, Failure> {
+    let recorded = setting::recorded(storage)?;
+    let Some(location) = recorded.as_deref().or(backends.replica.location()) else {
+        return Ok(None);
+    };
+    let check = async {
+        let archive = Archive::open(location, backends, signers, false)?;
+        locate(storage, &archive, recorded.is_some()).await.map(|_| archive)
+    };
+    match check.await {
+        Ok(archive) => Ok(Some(archive)),
+        Err(outdated) if outdated.code() == REFUSED => Err(Failure::refused(format!(
+            "nothing was changed: {outdated}, into an empty directory and with --from and --keys-from"
+        ))),
+        Err(_) if matches!(backends.replica, Setting::Off) => Ok(None),
+        Err(failure) => Err(Failure::usage(format!(
+            "nothing was changed, because the data could not be compared with its replica: {failure}. To go on without the replica, add --replica none"
+        ))),
+    }
+}
 
 /// Takes the chain over, so that the earlier service can acknowledge nothing more even if its machine comes back.
 pub(super) async fn take_over(archive: &Archive, followed: &Followed) -> Result<Position, Failure> {
@@ -79,7 +106,7 @@ pub(super) async fn end_chain(
     is_sqlite: bool,
 ) -> Result<(), Failure> {
     let recorded = setting::recorded(storage)?;
-    let Some(location) = backends.replica.location().or(recorded.as_deref()) else { return Ok(()) };
+    let Some(location) = recorded.as_deref().or(backends.replica.location()) else { return Ok(()) };
     let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::service)?;
     let end = async {
         let archive = Archive::open(location, backends, earlier, false)?;
