@@ -73,7 +73,16 @@ const GAPS: [&str; 3] = ["browser-module", "name-model", "mail"];
 async fn health_tells_the_size_of_the_log() {
     let server = Server::start().await;
     let answer = server.get("/health").send().await.status(200).json();
-    assert_eq!(answer, json!({ "status": "ok", "entries": server.size().0, "gaps": GAPS }));
+    let mut expected = json!({ "status": "ok", "entries": server.size().0, "gaps": GAPS });
+    if crate::api::support::engine::schema_of(&attestry::config::Storage::new(
+        server.directory.path().join("data"),
+        None,
+    ))
+    .is_none()
+    {
+        expected["replica"] = json!("none");
+    }
+    assert_eq!(answer, expected);
 }
 
 /// Anybody may ask, so what went wrong, and where, is for the operator's log.

@@ -11,8 +11,7 @@ use object_store::ObjectStoreExt as _;
 use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, sqlite::SqliteConnectOptions};
 use tempfile::TempDir;
 
-use super::directory::copy_tree;
-use crate::cli::support::{DONE, attestry, text};
+use crate::cli::support::{DONE, attestry, names, text};
 
 /// Where a replica is.
 #[derive(Clone)]
@@ -31,17 +30,15 @@ impl Place {
     /// A restore takes its replica over, so a rehearsal needs a copy.
     async fn copy_to(&self, target: &Path) {
         if !self.location.contains("://") {
-            // First, so that it is not ahead of the segments. A write in progress has a temporary name.
-            let head = fs::read(Path::new(&self.location).join("head")).unwrap();
-            for name in ["chains", "objects"]
-                .into_iter()
-                .filter(|it| Path::new(&self.location).join(it).exists())
-            {
-                copy_tree(&Path::new(&self.location).join(name), &target.join(name));
-            }
+            // The head first, so that it is not ahead of the segments. A write in progress has a `#` in its name.
+            let source = Path::new(&self.location);
             fs::create_dir_all(target).unwrap();
-            fs::copy(Path::new(&self.location).join("owner"), target.join("owner")).unwrap();
-            return fs::write(target.join("head"), head).unwrap();
+            fs::copy(source.join("head"), target.join("head")).unwrap();
+            for name in names(source).into_iter().filter(|it| it != "head" && !it.contains('#')) {
+                fs::create_dir_all(target.join(&name).parent().unwrap()).unwrap();
+                fs::copy(source.join(&name), target.join(&name)).unwrap();
+            }
+            return;
         }
         let variable =
             |name: &str| self.variables.iter().find(|it| it.0 == name).map(|it| it.1.clone());

@@ -51,6 +51,7 @@ const SUBCOMMANDS: [(&str, &[&str]); 15] = [
             "takedown",
             "erase",
             "release",
+            "replica",
             "verify",
         ],
     ),

@@ -4,6 +4,7 @@ use std::{collections::BTreeSet, fs, path::PathBuf};
 
 use attestry::log::{guard::FileGuard, guard::Guard as _};
 use attestry_proof::format::FormatVersion;
+use attestry_store::replica::state;
 
 use super::{Losses, World, run_with};
 use crate::{
@@ -12,7 +13,10 @@ use crate::{
         support::{ORIGIN, engine},
     },
     cli::support::{DONE, attestry, text},
-    support::replica::{Place, Rehearsal},
+    support::{
+        replica::{Place, Rehearsal},
+        wait::eventually,
+    },
 };
 
 /// A history with an erasure.
@@ -66,12 +70,23 @@ impl World {
 
     pub async fn rehearse_a_restore(&self) -> Rehearsal {
         let service = &self.server.service;
-        // The test calls the jobs directly, and no response has waited for their writes.
-        service.ledger().replica().unwrap().flush_and_mark().await.unwrap();
         let replica = Place::directory(&self.at(clock::REPLICA));
         let (backups, keys) = (self.at("backup"), self.at("backup-keys"));
-        let rehearsal = Rehearsal::of(&replica, &backups, &keys).await;
-        assert_eq!(rehearsal.differences(&self.at("data")).await, [""; 0]);
+        let files = ["data/ledger.db", "data/keyring.db"].map(|name| self.at(name));
+        let position = async || state::read(&files).await.unwrap().unwrap().sequences;
+        // The last steps start the mail job, and a comparison counts only if nothing was written meanwhile.
+        let undisturbed = async || {
+            let before = position().await;
+            // The test calls the other jobs directly, and no response has waited for their writes.
+            let link = service.ledger().replica().unwrap();
+            link.look_for_records().await.unwrap();
+            link.flush_and_mark().await.unwrap();
+            let rehearsal = Rehearsal::of(&replica, &backups, &keys).await;
+            let differences = rehearsal.differences(&self.at("data")).await;
+            (position().await == before).then_some((rehearsal, differences))
+        };
+        let (rehearsal, differences) = eventually("a quiet moment", undisturbed).await;
+        assert_eq!(differences, [""; 0]);
         let guard = FileGuard::open(&rehearsal.data().with_extension("guard"), ORIGIN).unwrap();
         let (restored, original) = (guard.journal(), service.log().journal());
         assert_eq!(guard.read().unwrap(), Some(service.log().head()));
