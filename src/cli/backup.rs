@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use attestry_app::backup::{Source, backup};
+use attestry_app::backup::{Source, backup_with_replica};
 
 use super::{
     block_on,
@@ -27,10 +27,10 @@ pub struct Arguments {
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let (storage, address) = (arguments.storage.storage(), arguments.storage.address()?);
-    let written = block_on(async {
+    let (written, replica) = block_on(async {
         let backends = arguments.storage.backends()?;
         let source = Source { storage: &storage, backends: &backends, address: address.as_ref() };
-        backup(&source, (&arguments.to, &arguments.keys_to)).await
+        backup_with_replica(&source, (&arguments.to, &arguments.keys_to)).await
     })?;
     let (id, origin) = (&written.id, &written.origin);
     match written.damage {
@@ -43,7 +43,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         "  objects  {}, {} copied now",
         written.objects, written.objects_copied
     ));
-    if let Some(replica) = &written.replica {
+    if let Some(replica) = &replica {
         output.line(format_args!("  replica  later changes go to {replica}"));
     }
     for id in &written.expired {
@@ -60,6 +60,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         ));
     }
     written.warnings.iter().for_each(|warning| output.caution(warning));
-    output.json(&written);
+    let mut json = serde_json::json!(written);
+    json["replica"] = replica.into();
+    output.json(&json);
     Ok(if written.damage.is_some() { ExitCode::from(REFUSED) } else { ExitCode::SUCCESS })
 }

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use attestry_app::replica::Setting;
-use attestry_app::restore::{Replayed, Request, Store, drill, restore};
+use attestry_app::restore::{Replayed, Request, Store, drill_with_replica, restore_with_replica};
 use attestry_service::recovery::Recovered;
 
 use super::{
@@ -90,12 +90,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         accepts_damage: arguments.accept_damage,
         unnamed: &unnamed,
     };
-    let restored = block_on(async { restore(&request, arguments.storage.backends()?).await })?;
+    let (restored, replica) =
+        block_on(async { restore_with_replica(&request, arguments.storage.backends()?).await })?;
     if let Some(backup) = &restored.backup {
         output.good(format_args!("verified and restored the backup {backup}"));
     }
     if let Some(replayed) =
-        restored.replica.as_ref().filter(|it| !it.is_complete() || restored.damage.is_none())
+        replica.as_ref().filter(|it| !it.is_complete() || restored.damage.is_none())
     {
         show_replayed(replayed, output);
     }
@@ -128,10 +129,10 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     } else if let Some(fingerprint) = &fingerprint {
         output.line(format_args!("The new fingerprint is {fingerprint}."));
     }
-    let is_complete = restored.replica.as_ref().is_some_and(Replayed::is_complete);
+    let is_complete = replica.as_ref().is_some_and(Replayed::is_complete);
     if restored.backup.is_some() && !is_complete || restored.succession.is_some() {
         output.line(
-            "Sessions, open invitations and service accounts have ended: invite and create them again.",
+            "Sessions, open invitations, account links and service accounts have ended: invite and create them again.",
         );
     }
     let may_be_lost =
@@ -141,6 +142,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     }
     output.line("Start the service with the same storage options.");
     let mut json = serde_json::json!(restored);
+    json["replica"] = serde_json::json!(replica);
     json["may_be_lost"] = may_be_lost.into();
     if let Some(fingerprint) = fingerprint {
         json["fingerprint"] = fingerprint.into();
@@ -160,11 +162,11 @@ fn run_drill(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure
             "--successor {DRILL_SUCCESSOR} would reach a service's stores here, so this runs as --drill and restores nothing"
         ));
     }
-    let drilled = block_on(async {
+    let (drilled, of_replica) = block_on(async {
         // Dropping the drill deletes its directory, which holds the log's secret keys.
         let interrupted = attestry_terminal::stop_signal()?;
         tokio::select! {
-            drilled = drill(source, arguments.storage.replica(), arguments.storage.allows_instance_credentials()) => drilled,
+            drilled = drill_with_replica(source, arguments.storage.replica(), arguments.storage.allows_instance_credentials()) => drilled,
             () = interrupted => Err(Failure::service("the drill was interrupted")),
         }
     })?;
@@ -172,7 +174,7 @@ fn run_drill(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure
         None => output
             .good(format_args!("the backup {} is whole, and every file decrypts", drilled.backup)),
         Some(damage) => {
-            let or_replica = if drilled.replica.is_some() { " or its replica" } else { "" };
+            let or_replica = if of_replica.replica.is_some() { " or its replica" } else { "" };
             output.line(format_args!(
                 "The backup {}{or_replica} is DAMAGED. {damage}",
                 drilled.backup
@@ -182,22 +184,26 @@ fn run_drill(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure
     output.line(format_args!("  origin   {}", drilled.origin));
     output.line(format_args!("  entries  {}", drilled.entries));
     output.line(format_args!("  taken    {}", drilled.created_at));
-    drilled.replica.iter().filter(|_| drilled.whole).for_each(|it| show_replayed(it, output));
-    if let Some([earlier, later]) = &drilled.compared {
+    of_replica.replica.iter().filter(|_| drilled.whole).for_each(|it| show_replayed(it, output));
+    if let Some([earlier, later]) = &of_replica.compared {
         output.good(format_args!(
             "the backup {earlier} and the replica give exactly the backup {later}"
         ));
     }
-    if let Some(location) = &drilled.untested_replica {
+    if let Some(location) = &of_replica.untested_replica {
         output.caution(format_args!(
             "The replica was not tested. To test it, add: --replica {location}"
         ));
     }
-    output.line(match drilled.replica {
+    output.line(match of_replica.replica {
         Some(_) => "This was a drill: nothing was restored, and the replica was only read.",
         None => "This was a drill: nothing was restored, and no store of the service was used.",
     });
-    output.json(&drilled);
+    let mut json = serde_json::json!(drilled);
+    json["replica"] = serde_json::json!(of_replica.replica);
+    json["compared"] = serde_json::json!(of_replica.compared);
+    json["untested_replica"] = serde_json::json!(of_replica.untested_replica);
+    output.json(&json);
     Ok(if drilled.whole { ExitCode::SUCCESS } else { ExitCode::from(REFUSED) })
 }
 

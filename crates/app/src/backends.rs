@@ -49,17 +49,18 @@ pub enum Kek {
 pub enum BucketRole {
     Vault,
     Guard,
-    Replica,
     Backup,
     BackupKeys,
 }
+
+/// The same for the replica. `BucketRole` is exhaustive and released, so it cannot get a variant.
+pub(crate) const REPLICA_PREFIX: &str = "ATTESTRY_REPLICA_";
 
 impl BucketRole {
     pub const fn prefix(self) -> &'static str {
         match self {
             Self::Vault => "ATTESTRY_VAULT_",
             Self::Guard => "ATTESTRY_GUARD_",
-            Self::Replica => "ATTESTRY_REPLICA_",
             Self::Backup => "ATTESTRY_BACKUP_",
             Self::BackupKeys => "ATTESTRY_BACKUP_KEYS_",
         }
@@ -67,10 +68,9 @@ impl BucketRole {
 
     /// Whether this is the name of such a variable.
     pub fn has_variable(name: &str) -> bool {
-        let roles = [Self::Vault, Self::Guard, Self::Replica, Self::Backup, Self::BackupKeys];
-        roles
-            .iter()
-            .any(|role| name.strip_prefix(role.prefix()).is_some_and(S3Settings::is_variable))
+        let roles = [Self::Vault, Self::Guard, Self::Backup, Self::BackupKeys];
+        let mut prefixes = roles.map(Self::prefix).into_iter().chain([REPLICA_PREFIX]);
+        prefixes.any(|prefix| name.strip_prefix(prefix).is_some_and(S3Settings::is_variable))
     }
 }
 
@@ -89,10 +89,12 @@ impl Backends {
         instance_credentials: bool,
     ) -> Result<Self, RemoteError> {
         let mut backends = Self { kek, instance_credentials, ..Self::default() };
-        backends.vault =
-            vault.map(|url| backends.parse(BucketRole::Vault, "--vault", url)).transpose()?;
-        backends.guard =
-            guard.map(|url| backends.parse(BucketRole::Guard, "--guard", url)).transpose()?;
+        backends.vault = vault
+            .map(|url| backends.parse(BucketRole::Vault.prefix(), "--vault", url))
+            .transpose()?;
+        backends.guard = guard
+            .map(|url| backends.parse(BucketRole::Guard.prefix(), "--guard", url))
+            .transpose()?;
         if let (Some(vault), Some(guard)) = (&backends.vault, &backends.guard)
             && vault.overlaps(guard)
         {
@@ -136,10 +138,9 @@ impl Backends {
         Self { courier: courier.map(Box::new), ..self }
     }
 
-    fn parse(&self, role: BucketRole, setting: &str, url: &str) -> Result<Bucket, RemoteError> {
+    fn parse(&self, prefix: &str, setting: &str, url: &str) -> Result<Bucket, RemoteError> {
         let variable = |name: &str| std::env::var(name).ok();
-        let settings =
-            S3Settings::with_overrides(role.prefix(), &variable, self.instance_credentials)?;
+        let settings = S3Settings::with_overrides(prefix, &variable, self.instance_credentials)?;
         Bucket::new(setting, url, &settings)
     }
 
@@ -148,11 +149,11 @@ impl Backends {
     /// # Errors
     /// The URL or the `AWS_*` variables are invalid.
     pub fn bucket(&self, url: &str) -> Result<Arc<dyn ObjectStore>, RemoteError> {
-        Ok(self.bucket_for(BucketRole::Backup, url)?.objects())
+        Ok(self.bucket_for(BucketRole::Backup.prefix(), url)?.objects())
     }
 
-    pub(super) fn bucket_for(&self, role: BucketRole, url: &str) -> Result<Bucket, RemoteError> {
-        let bucket = self.parse(role, "the S3 URL", url)?;
+    pub(super) fn bucket_for(&self, prefix: &str, url: &str) -> Result<Bucket, RemoteError> {
+        let bucket = self.parse(prefix, "the S3 URL", url)?;
         match self.vault.iter().chain(&self.guard).find(|used| used.overlaps(&bucket)) {
             Some(used) => Err(RemoteError::Unsuitable(format!(
                 "{bucket} overlaps {used}, which the service uses; choose another prefix"

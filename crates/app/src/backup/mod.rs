@@ -85,8 +85,6 @@ pub struct Written {
     pub expired: Vec<String>,
     /// What `fsck` found wrong with the copy.
     pub damage: Option<String>,
-    /// The replica that continues this backup.
-    pub replica: Option<String>,
     /// What the operator should change, although the backup is complete.
     pub warnings: Vec<String>,
 }
@@ -110,7 +108,16 @@ struct Checked {
 }
 
 /// Writes a backup, with its secret keys in another place, and deletes expired ones.
-pub async fn backup(source: &Source<'_>, (to, keys_to): (&str, &str)) -> Result<Written, Failure> {
+pub async fn backup(source: &Source<'_>, places: (&str, &str)) -> Result<Written, Failure> {
+    backup_with_replica(source, places).await.map(|(written, _)| written)
+}
+
+/// As [`backup`]. Also returns the replica that continues it, if there is one.
+#[doc(hidden)]
+pub async fn backup_with_replica(
+    source: &Source<'_>,
+    (to, keys_to): (&str, &str),
+) -> Result<(Written, Option<String>), Failure> {
     let Source { storage, backends, address } = source;
     require_separate(storage, to, keys_to)?;
     if address.is_none() && !storage.ledger().is_file() {
@@ -125,12 +132,12 @@ pub async fn backup(source: &Source<'_>, (to, keys_to): (&str, &str)) -> Result<
     make_private(&working).map_err(Failure::usage)?;
     let _lock = DirectoryLock::acquire(&working)
         .map_err(|error| Failure::usage(format!("another backup may be running: {error}")))?;
-    let data = Place::open(to, BucketRole::Backup, backends)?;
-    let keys = Place::open(keys_to, BucketRole::BackupKeys, backends)?;
+    let data = Place::open(to, BucketRole::Backup.prefix(), backends)?;
+    let keys = Place::open(keys_to, BucketRole::BackupKeys.prefix(), backends)?;
     let copy = Storage::new(working.join("copy"), None);
     let written = write(source, &signers, (&data, &keys), &copy).await;
     let _gone = fs::remove_dir_all(&copy.data);
-    if written.as_ref().is_ok_and(|written| written.damage.is_none()) {
+    if written.as_ref().is_ok_and(|(written, _)| written.damage.is_none()) {
         note_backup(source).await;
     }
     written
@@ -170,7 +177,7 @@ async fn write(
     signers: &LogSigners,
     (data, keys): (&Place, &Place),
     copy: &Storage,
-) -> Result<Written, Failure> {
+) -> Result<(Written, Option<String>), Failure> {
     let now = SystemClock.now();
     let suffix = random_uuid(&OsEntropy).as_fields().0;
     let id = format!("{}-{suffix:08x}", now.format(retention::ID_TIME));
@@ -298,7 +305,7 @@ place.shares_disk_with(&source.storage.data).then(|| format!("{option} is on the
     let warnings = [repaired, decayed, plan.warning, shared, undeleted, unpruned, unreplicated]
         .into_iter()
         .chain(same_disk);
-    Ok(Written {
+    let written = Written {
         warnings: warnings.flatten().collect(),
         id,
         origin: manifest.origin,
@@ -309,8 +316,8 @@ place.shares_disk_with(&source.storage.data).then(|| format!("{option} is on the
         delete_keys_by: timestamp(now + TimeDelta::days(KEY_BACKUPS_KEPT_DAYS))?,
         expired,
         damage: checked.damage,
-        replica: manifest.replica.filter(|_| is_replica_checked).map(|it| it.location),
-    })
+    };
+    Ok((written, manifest.replica.filter(|_| is_replica_checked).map(|it| it.location)))
 }
 
 /// Names the first few parts; `None` if there are none.

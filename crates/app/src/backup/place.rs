@@ -19,10 +19,7 @@ use object_store::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    backends::{Backends, BucketRole},
-    make_private,
-};
+use crate::{backends::Backends, make_private};
 
 /// Larger files are uploaded in parts of this size. S3 allows 10,000 parts.
 const PART_BYTES: usize = 16 << 20;
@@ -43,10 +40,10 @@ pub(crate) struct Place {
 }
 
 impl Place {
-    /// Opens `s3://BUCKET/PREFIX` or a directory, which is created if it is missing.
-    pub fn open(location: &str, role: BucketRole, backends: &Backends) -> Result<Self, Failure> {
+    /// Opens `s3://BUCKET/PREFIX` or a directory, which is created if it is missing. `prefix` begins the names of a bucket's own variables.
+    pub fn open(location: &str, prefix: &str, backends: &Backends) -> Result<Self, Failure> {
         if location.contains("://") {
-            let bucket = backends.bucket_for(role, location).map_err(Failure::usage)?;
+            let bucket = backends.bucket_for(prefix, location).map_err(Failure::usage)?;
             let place = Self::of(bucket.objects(), location);
             return Ok(Self { bucket: Some(bucket), ..place });
         }

@@ -20,7 +20,7 @@ use uuid::Uuid;
 use super::segment::{Head, Segment, Tail};
 use crate::{
     HARMLESS,
-    backends::{Backends, BucketRole},
+    backends::{Backends, REPLICA_PREFIX},
     backup::{manifest::SMALL_BYTES_MAX, place::Place},
     pairing,
 };
@@ -66,7 +66,7 @@ impl Archive {
                 "the replica's directory {location} does not exist. Mount its disk, or check --replica. If it is lost, give `serve` or `restore` the option --replica none"
             )));
         }
-        let place = Place::open(location, BucketRole::Replica, backends)?;
+        let place = Place::open(location, REPLICA_PREFIX, backends)?;
         Ok(Self { place, location: location.to_owned(), signers: signers.clone() })
     }
 
@@ -235,7 +235,7 @@ impl Archive {
 /// Fails unless the place is empty or missing. Nothing is written.
 pub(crate) async fn require_vacant(location: &str, backends: &Backends) -> Result<(), Failure> {
     if location.contains("://") || Path::new(location).exists() {
-        is_owned_by(&Place::open(location, BucketRole::Replica, backends)?, None).await?;
+        is_owned_by(&Place::open(location, REPLICA_PREFIX, backends)?, None).await?;
     }
     Ok(())
 }

@@ -32,6 +32,11 @@ pub struct Drilled {
     /// Whether a restore would recover everything.
     pub whole: bool,
     pub damage: Option<String>,
+}
+
+/// What a drill found about the replica.
+#[derive(Debug)]
+pub struct ReplicaDrill {
     /// What the replica adds, if one was named.
     pub replica: Option<Replayed>,
     /// Two backups, of which the earlier one and the replica give exactly the later one.
@@ -40,13 +45,19 @@ pub struct Drilled {
     pub untested_replica: Option<String>,
 }
 
-/// Checks the backup at `source`, and reads the replica if one is named. `instance_credentials` allows this machine's
-/// role for their buckets.
-pub async fn drill(
+/// Checks the backup at `source`. `instance_credentials` allows this machine's role for its buckets.
+pub async fn drill(source: (&str, &str), instance_credentials: bool) -> Result<Drilled, Failure> {
+    drill_with_replica(source, Setting::Omitted, instance_credentials)
+        .await
+        .map(|(drilled, _)| drilled)
+}
+
+/// As [`drill`], and reads the replica if one is named.
+pub async fn drill_with_replica(
     source: (&str, &str),
     replica: Setting,
     instance_credentials: bool,
-) -> Result<Drilled, Failure> {
+) -> Result<(Drilled, ReplicaDrill), Failure> {
     let no_stores =
         Backends::new(None, None, None, instance_credentials).map_err(Failure::usage)?;
     let with_replica = no_stores.with_replica(replica);
@@ -88,17 +99,20 @@ pub async fn drill(
         .flatten()
         .reduce(|one, other| format!("{one}\n{other}"));
     let Backup { id, manifest, replayed, .. } = backup;
-    Ok(Drilled {
+    let of_replica = ReplicaDrill {
         untested_replica: manifest.replica.filter(|_| replayed.is_none()).map(|it| it.location),
         replica: replayed,
         compared,
+    };
+    let drilled = Drilled {
         backup: id,
         created_at: manifest.created_at,
         origin: manifest.origin,
         entries: manifest.size,
         whole: damage.is_none(),
         damage,
-    })
+    };
+    Ok((drilled, of_replica))
 }
 
 enum Comparison {

@@ -26,7 +26,12 @@ use serde::Serialize;
 
 use self::progress::Progress;
 pub(super) use self::progress::refuse_unfinished;
-pub use self::{drill::drill, replay::Replayed, stores::Store};
+pub use self::{drill::drill, stores::Store};
+#[doc(hidden)]
+pub use self::{
+    drill::{ReplicaDrill, drill_with_replica},
+    replay::Replayed,
+};
 use super::{
     backends::Backends,
     backup::copy::{describe, lacks_root_key},
@@ -64,12 +69,19 @@ pub struct Restored {
     pub succession: Option<Succession>,
     pub applied: Option<Recovered>,
     pub damage: Option<String>,
-    /// What the replica added, if one was named.
-    pub replica: Option<Replayed>,
 }
 
 /// Restores, or finishes a restore that was interrupted.
 pub async fn restore(request: &Request<'_>, backends: Backends) -> Result<Restored, Failure> {
+    restore_with_replica(request, backends).await.map(|(restored, _)| restored)
+}
+
+/// As [`restore`]. Also returns what the replica added, if `backends` has one.
+#[doc(hidden)]
+pub async fn restore_with_replica(
+    request: &Request<'_>,
+    backends: Backends,
+) -> Result<(Restored, Option<Replayed>), Failure> {
     let storage = request.storage;
     let (_lock, mut backends, mut progress) = match (request.source, Progress::read(storage)?) {
         (Some(source), found) if found.as_ref().is_none_or(|it| !it.is_copied) => {
@@ -94,12 +106,12 @@ Ok(Some(replica)) if progress.backup.is_none() && request.successor.is_none() &&
 _ => failure,
 })?;
     let is_whole =
-        restored.replica.as_ref().map_or(restored.backup.is_none(), Replayed::is_complete);
+        progress.replica.as_ref().map_or(restored.backup.is_none(), Replayed::is_complete);
     if !is_whole || !is_sqlite || restored.succession.is_some() {
         resume::end_chain(storage, &backends, &signers, is_sqlite).await?;
     }
     Progress::finish(storage)?;
-    Ok(restored)
+    Ok((restored, progress.replica))
 }
 
 /// Uses the existing data, and checks it unless an interrupted restore already has.

@@ -329,7 +329,7 @@ fn open<'a>(
             "there is no directory {root}; check --from and --keys-from"
         )));
     }
-    Ok((Place::open(root, role, backends)?, id))
+    Ok((Place::open(root, role.prefix(), backends)?, id))
 }
 
 /// Copies the keys, and verifies the manifest with them.
