@@ -77,6 +77,59 @@ async fn a_node_that_never_saw_the_lost_entries_learns_of_them_from_the_guard() 
     assert_eq!(site.guard_bytes(), guard);
 }
 
+/// A restart makes the commits visible that were waiting for the standby.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_commit_that_the_synchronous_standby_lacks_is_not_acknowledged_after_a_restart() {
+    const WAITING: &str =
+        "SELECT EXISTS (SELECT 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep')";
+    let site = Site::start(Engine::PostgresWithStandby, Stores::Local).await;
+    let (mut observer, postgres) = (Observer::of(&site), site.database.postgres().unwrap());
+    let require_standby = |names: &str| {
+        postgres.cluster().run(&format!("ALTER SYSTEM SET synchronous_standby_names = '{names}'"));
+        postgres.cluster().run("SELECT pg_reload_conf()");
+    };
+    let is_waiting = async || {
+        let is_waiting: bool =
+            sqlx::query_scalar(WAITING).fetch_one(&mut postgres.connect().await).await.unwrap();
+        is_waiting.then_some(())
+    };
+    let (guard, before) = (site.guard_bytes(), site.database.leaves().await.len());
+
+    // The standby goes missing while the entry is being written, so no other write can be the one that waits.
+    postgres.cluster().run(
+"CREATE FUNCTION pause() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_xact_lock(7); RETURN NULL; END';
+             CREATE TRIGGER pause AFTER INSERT ON entries FOR EACH STATEMENT EXECUTE FUNCTION pause()");
+    let mut lock = postgres.connect().await;
+    sqlx::query("SELECT pg_advisory_lock(7)").execute(&mut lock).await.unwrap();
+    let restart = async {
+        let is_paused = async || {
+            let paused = sqlx::query("SELECT 1 FROM pg_locks WHERE objid = 7 AND NOT granted");
+            paused.fetch_optional(&mut postgres.connect().await).await.unwrap()
+        };
+        eventually("the entry to be written", is_paused).await;
+        require_standby("missing");
+        eventually("the setting to apply", async || {
+            let mut probe = postgres.connect().await;
+            let names: String = sqlx::query_scalar("SHOW synchronous_standby_names")
+                .fetch_one(&mut probe)
+                .await
+                .unwrap();
+            (names == "missing").then_some(())
+        })
+        .await;
+        drop(lock);
+        eventually("the commit to wait", is_waiting).await;
+        postgres.cluster().run("stop");
+        postgres.cluster().run("start");
+        assert!(site.database.leaves().await.len() > before);
+        eventually("the service to wait again", is_waiting).await;
+        assert_eq!(site.guard_bytes(), guard);
+        require_standby("");
+    };
+    let (is_acknowledged, ()) = tokio::join!(observer.attest(&site), restart);
+    assert!(is_acknowledged && site.guard_bytes() != guard);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn the_service_leaves_a_read_only_server_and_finds_the_primary_without_a_restart() {
     let site = Site::start(Engine::PostgresWithStandby, Stores::Local).await;

@@ -16,7 +16,10 @@ use attestry_proof::{
     log::{tile::consistency_tiles, tree::verify_consistency},
     size::{LeafIndex, TreeSize},
 };
-use attestry_store::{fence::Anchor, ledger::Head};
+use attestry_store::{
+    fence::Anchor,
+    ledger::{Head, StoreError},
+};
 use futures_util::future::BoxFuture;
 
 use super::{
@@ -220,11 +223,23 @@ impl Shared {
                     return Ok(());
                 }
             }
+            if base.is_none() && from != Some(head) {
+                self.await_standbys().await?;
+            }
             if self.ask_guard(move |guard| guard.advance(from, head)).await? {
                 *known = Some(head);
                 return Ok(());
             }
             is_outdated = true;
+        }
+    }
+
+    /// PostgreSQL shows a commit that its synchronous standby lacks if the wait was cut short, as by a restart. A later
+    /// commit returns only once the standby has both.
+    async fn await_standbys(&self) -> Result<(), StoreError> {
+        match self.ledger.fence() {
+            Some(fence) if fence.can_lose_claim() => self.ledger.probe_write(&[]).await,
+            _ => Ok(()),
         }
     }
 

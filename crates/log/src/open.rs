@@ -272,8 +272,9 @@ impl Open {
             stopped: RwLock::new(None),
         });
         shared.acknowledge(head, None).await.map_err(|error| match error {
-            LogError::Stopped(reason) => reason,
-            other => Stopped::Guard(other.to_string()),
+            LogError::Stopped(reason) => OpenError::Stopped(reason),
+            LogError::Store(error) => OpenError::Store(error),
+            other => Stopped::Guard(other.to_string()).into(),
         })?;
         if let Some(fence) = shared.ledger.fence() {
             fence.anchor_to(Arc::downgrade(&shared) as _);

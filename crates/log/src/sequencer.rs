@@ -200,7 +200,15 @@ async fn settle(
         Ok(None) => Err(LogError::NotCommitted(doubt.to_owned())),
         Ok(Some(head)) => {
             // It is there. What is missing is only the answer: which position each candidate has.
-            shared.acknowledge(head, None).await?;
+            let acknowledge = || async move {
+                match shared.acknowledge(head, None).await {
+                    Err(LogError::Store(error)) => Err(error),
+                    acknowledged => Ok(acknowledged),
+                }
+            };
+            once_reachable(shared, queue, acknowledge)
+                .await
+                .map_err(|it| stop(it.to_string()))??;
             let mut outcomes = Vec::with_capacity(candidates.len());
             for candidate in candidates {
                 let find =
