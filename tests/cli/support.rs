@@ -58,9 +58,14 @@ impl Run {
     }
 }
 
+thread_local! {
+    /// The program that this thread's test runs.
+    pub static PROGRAM: std::cell::RefCell<std::path::PathBuf> = std::cell::RefCell::new(env!("CARGO_BIN_EXE_attestry").into());
+}
+
 /// The program with these arguments, not yet started. Nobody is at its standard input.
 pub fn program(arguments: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_attestry"));
+    let mut command = PROGRAM.with_borrow(|path| Command::new(path));
     command.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     command.env_remove("RUST_LOG").env("NO_COLOR", "1");
     // Each test has its own records of copies, apart from the user's.

@@ -2,6 +2,7 @@
 //! and nothing withdrawn, held or erased is served; or else the service has stopped and says why.
 //!
 //! A seed fixes the order of steps, not the timing of the service's own jobs. `FAULT_SEED=N` runs one schedule.
+//! `FAULT_UPGRADE=PROGRAM` upgrades each service that has a replica to that program, in the middle of its chain.
 
 use std::{collections::BTreeSet, fs, time::Duration};
 
@@ -12,7 +13,7 @@ use super::{
     site::{Database, Engine, ReplicaKind, Site, Stores},
 };
 use crate::{
-    cli::support::SERVICE,
+    cli::support::{PROGRAM, SERVICE},
     support::{Numbers, fake_s3::Refusal, wait::eventually},
 };
 
@@ -158,7 +159,14 @@ async fn run(
         former_leaves: Vec::new(),
     };
     let mut has_stopped = false;
+    let upgrade = std::env::var_os("FAULT_UPGRADE").filter(|_| replica.is_some());
     for step in 0..STEPS {
+        // Before the second backup or after it, which decides whether later restores replay across the upgrade.
+        if let Some(program) = upgrade.as_ref().filter(|_| step == [3, 7, 9][seed as usize % 3]) {
+            it.site.kill_all();
+            PROGRAM.set(program.into());
+            it.site.start_node(0);
+        }
         it.choose_node();
         let fault = it.choose_fault(step);
         println!("seed {seed}, step {step}, node {}: {fault:?}", it.node);

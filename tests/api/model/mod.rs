@@ -465,6 +465,8 @@ async fn run_with(
             Box::pin(world.rehearse_a_restore()).await;
             if step == steps / 3 {
                 world.back_up_elsewhere();
+            } else if step == steps / 2 && format < FormatVersion::LATEST {
+                Box::pin(world.raise_the_format()).await;
             } else if step == steps * 2 / 3 {
                 world = Box::pin(world.lose_the_machine()).await;
                 Box::pin(world.settle()).await;

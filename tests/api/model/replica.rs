@@ -25,9 +25,13 @@ const SEED: u64 = 200;
 #[tokio::test]
 async fn a_restore_after_any_step_has_every_table_and_file() {
     engine::stay_on_sqlite();
-    let seen = run_with(SEED, 30, FormatVersion::LATEST, Losses::AfterEachStep).await;
+    let seen = run_with(SEED, 30, FormatVersion(2), Losses::AfterEachStep).await;
     assert!(
-        seen.is_superset(&BTreeSet::from(["a lost machine", "an erased submission"])),
+        seen.is_superset(&BTreeSet::from([
+            "a lost machine",
+            "an erased submission",
+            "a raised format"
+        ])),
         "{seen:?}"
     );
 }
@@ -66,6 +70,13 @@ impl World {
         let [data, to, keys] = ["data", "other-backup", "other-keys"].map(|name| self.at(name));
         attestry(&["backup", "--data", text(&data), "--to", text(&to), "--keys-to", text(&keys)])
             .exits(DONE);
+    }
+
+    pub async fn raise_the_format(&mut self) {
+        self.server.service.raise_format(FormatVersion::LATEST).await.unwrap().unwrap();
+        self.format = FormatVersion::LATEST;
+        Box::pin(self.settle()).await;
+        self.seen.insert("a raised format");
     }
 
     pub async fn rehearse_a_restore(&self) -> Rehearsal {
