@@ -1,17 +1,26 @@
-//! No drill or restore harms the stores of a service that the operator did not mean to end.
+//! No drill or restore harms the stores of a service that the operator did not mean to end, or brings back access that
+//! a member had ended.
 
-use std::{fs, path::Path};
+use std::{fs, path::Path, sync::Arc};
+
+use attestry_proof::hash::Hash;
+use attestry_store::{
+    full::FullLedger, identity::accounts::LinkRecord, sqlite::ledger::SqliteLedger,
+};
+use serde_json::json;
 
 use super::{
     observer::Observer,
     site::{Engine, Site, Stores},
 };
 use crate::{
+    api::support::Member,
     cli::support::{DONE, REFUSED, Run, USAGE, finish, names},
     support::{directory::copy_tree, fake_s3::Refusal},
 };
 
 const SUCCESSOR: [&str; 3] = ["--successor", "log.test/second", "--yes"];
+const WEBHOOK: &str = "/api/v1/webhooks";
 const OLD_DRILL: [&str; 3] = ["--successor", "drill.invalid", "--yes"];
 
 fn back_up(site: &Site) {
@@ -159,4 +168,69 @@ async fn each_bucket_has_its_own_credentials_and_locked_backups_do_not_keep_expi
     s3.state().refusals.insert("backups", Refusal::Deletions);
     separately(site.command(0, &backup)).says("expired files stay");
     assert_eq!(expired.map(|name| s3.state().objects.contains_key(name)), [true, false]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn removed_passkeys_passphrases_and_webhooks_do_not_come_back_with_a_backup() {
+    const WRAPPED: &str = "/api/v1/wrapped-keys";
+    for loses_entries in [false, true] {
+        let mut site = Site::start(Engine::Sqlite, Stores::Local).await;
+        let cast = site.cast;
+        let add = async |site: &Site, by: &Member, ciphertext: &str, secret: Option<u8>| {
+            let secret = secret.map(|byte| Hash([byte; 32]).to_hex());
+            let wrapped = json!({ "ciphertext": ciphertext, "passkey_secret": secret });
+            site.client.post(WRAPPED).json(&wrapped).by(by).send().await.status(201).json()
+        };
+        let register = async |site: &Site| {
+            let body = json!({ "url": "https://lab.example.com/hook" });
+            site.client.post(WEBHOOK).json(&body).by(&cast.consumer).send().await.status(201);
+        };
+        let lost = add(&site, &cast.owner, "bG9zdA==", Some(1)).await;
+        add(&site, &cast.owner, "a2VwdA==", Some(2)).await;
+        add(&site, &cast.owner, "bGVha2Vk", None).await;
+        // A change that the backup has costs nothing.
+        add(&site, &cast.officer, "b2xk", None).await;
+        add(&site, &cast.officer, "bmV3", None).await;
+        register(&site).await;
+        let open = async |site: &Site| {
+            Arc::new(SqliteLedger::open(&site.data(0).join("ledger.db")).await.unwrap())
+        };
+        let ledger = open(&site).await;
+        let link = LinkRecord {
+            code_digest: Hash([3; 32]),
+            thumbprint: cast.admin.thumbprint(),
+            person: uuid::Uuid::nil(),
+            by_email: true,
+            created_at: 0,
+            expires_at: i64::MAX,
+        };
+        assert!(FullLedger::new(ledger.clone()).accounts().add_link(link, 1).await.unwrap());
+        ledger.close().await;
+        back_up(&site);
+
+        let path = format!("{WRAPPED}/{}", lost["id"].as_str().unwrap());
+        site.client.delete(path).by(&cast.owner).send().await.status(204);
+        add(&site, &cast.owner, "Y2hhbmdlZA==", None).await;
+        register(&site).await;
+        assert!(!loses_entries || Observer::of(&site).attest(&site).await);
+        site.kill_all();
+        fs::remove_dir_all(site.data(0)).unwrap();
+        let restored = site.restore(&SUCCESSOR).exits(DONE).json();
+        assert_eq!(restored["succession"].is_object(), loses_entries);
+
+        let ledger = open(&site).await;
+        let full = FullLedger::new(ledger.clone());
+        let kinds = async |member: &Member| {
+            let wrapped = full.accounts().wrapped_keys_of(member.thumbprint()).await.unwrap();
+            assert!(wrapped.iter().all(|it| lost["id"] != it.id.to_hex()));
+            Vec::from_iter(wrapped.iter().map(|it| it.is_passkey))
+        };
+        assert_eq!(
+            (kinds(&cast.owner).await, kinds(&cast.officer).await),
+            (vec![true], vec![false])
+        );
+        assert!(full.accounts().open_link(Hash([3; 32]), 0).await.unwrap().is_none());
+        assert_eq!(full.webhooks().webhook(cast.consumer.thumbprint()).await.unwrap(), None);
+        ledger.close().await;
+    }
 }

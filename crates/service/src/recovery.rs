@@ -125,8 +125,10 @@ impl Service {
             organizations,
             access_changes,
             settings,
+            retirements,
         } = safeguards.since_restore(&*self.kernel.ledger).await?;
         unlogged::replay_settings(&self.kernel.ledger, &settings).await?;
+        unlogged::replay_retirements(&self.kernel.ledger, &retirements).await?;
         let released = releases::journaled(&releases);
         let quarantines = quarantines::last_by_case(&quarantines);
         let restored = LeafIndex(succession.size);
@@ -193,7 +195,7 @@ impl Service {
     }
 }
 
-/// Ends every session, open invitation and service account of a restored ledger. Their end is not logged, so even a
+/// Ends every session, open invitation, account link and service account of a restored ledger. Their end is not logged, so even a
 /// backup that has every entry may be from before it.
 ///
 /// # Errors
@@ -201,6 +203,7 @@ impl Service {
 #[doc(hidden)]
 pub async fn end_unlogged_access(ledger: &FullLedger, now: i64) -> Result<(), ServiceError> {
     crate::portal::revoke_all_accounts(ledger).await?;
+    ledger.accounts().end_links().await?;
     let mut from = LeafIndex(0);
     loop {
         let keys = ledger.keys(from, PAGE).await?;

@@ -32,7 +32,7 @@ pub struct Cast {
     pub owner: Member,
     pub officer: Member,
     pub admin: Member,
-    consumer: Member,
+    pub consumer: Member,
     /// Cleared, and in the release `0`.
     pub cleared: Vec<Item>,
     /// Each with a case in which only the step that erases is left.

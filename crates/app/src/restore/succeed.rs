@@ -85,12 +85,11 @@ pub(super) async fn run(
     let before = lineage::read(&*ledger).await.map_err(Failure::refused)?;
     let (current, backup) = (before.current(&first), progress.backup.clone());
     let damage = progress.damage.clone();
-    let replica = progress.replica.clone();
     let guard = find_guard(storage, backends, &first)?;
     let replaced = guard.as_ref().map(|guard| guard.read()).transpose();
     let replaced = replaced.map_err(guard_failure)?.flatten();
     let ended_guard = replaced.map(|_| Store::Guard);
-    let is_complete = replica.as_ref().is_some_and(Replayed::is_complete);
+    let is_complete = progress.replica.as_ref().is_some_and(Replayed::is_complete);
     if backup.is_some() && !is_complete {
         end_open_requests(&ledger, SystemClock.now().timestamp()).await.map_err(unfinished)?;
     }
@@ -110,7 +109,7 @@ pub(super) async fn run(
             }
             if !is_complete {
                 read_safeguards(guard.as_deref())?
-                    .keep_settings(&ledger)
+                    .keep_unlogged_restrictions(&ledger)
                     .await
                     .map_err(unfinished)?;
             }
@@ -122,7 +121,6 @@ pub(super) async fn run(
                 succession: None,
                 applied: None,
                 damage,
-                replica,
             });
         };
         // A backup went into new stores, or into stores that were named before it was copied.
@@ -184,7 +182,6 @@ pub(super) async fn run(
         entries: head.size.0,
         succession: lineage.successions().last().cloned(),
         applied: Some(applied),
-        replica,
         damage,
     })
 }

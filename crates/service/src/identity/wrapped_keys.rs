@@ -18,7 +18,10 @@ use uuid::Uuid;
 use super::{IdentityService, fingerprint::ADDRESS_BOOK, passkeys::PasskeyPublicKey};
 use crate::{
     ServiceError, boxed,
-    kernel::authorize::{Action, Thing},
+    kernel::{
+        authorize::{Action, Thing},
+        safeguards::record::Retired,
+    },
 };
 
 /// Most wrapped copies of one signing key.
@@ -162,6 +165,9 @@ impl IdentityService {
             Some(secret) => self.has_only_slots(secret).await?,
             None => false,
         };
+        if !is_closed {
+            self.retire_wrapped(thumbprint, id, Some(&record)).await?;
+        }
         if is_closed
             || !self.kernel.ledger.accounts().put_wrapped_key(&record, WRAPPED_KEYS_MAX).await?
         {
@@ -192,9 +198,28 @@ impl IdentityService {
         id: Hash,
     ) -> Result<(), ServiceError> {
         self.kernel.authorize(Some(caller), Action::RotateKey, Thing::Key(caller))?;
+        self.retire_wrapped(caller.key.thumbprint(), id, None).await?;
         match self.kernel.ledger.accounts().remove_wrapped_key(caller.key.thumbprint(), id).await? {
             true => Ok(()),
             false => Err(ServiceError::NotFound { what: "wrapped key", id: id.to_hex() }),
+        }
+    }
+
+    /// Journals the end of a wrapped key, so that a restore does not bring it back.
+    async fn retire_wrapped(
+        &self,
+        key: Thumbprint,
+        id: Hash,
+        successor: Option<&WrappedKeyRecord>,
+    ) -> Result<(), ServiceError> {
+        let stored = self.kernel.ledger.accounts().wrapped_key(id).await?;
+        let version =
+            stored.filter(|it| it.thumbprint == key).map(|it| Retired::version_of_wrapped_key(&it));
+        match version
+            .filter(|version| Some(*version) != successor.map(Retired::version_of_wrapped_key))
+        {
+            Some(version) => self.kernel.journal_retirement(version),
+            None => Ok(()),
         }
     }
 

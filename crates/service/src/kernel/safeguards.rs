@@ -113,6 +113,12 @@ impl Kernel {
         Ok(Safeguard::append_to(self.log.journal(), &[Safeguard::Setting(setting)])?)
     }
 
+    /// Call it before the passkey, passphrase or webhook with this version is removed or replaced.
+    pub(crate) fn journal_retirement(&self, version: Hash) -> Result<(), ServiceError> {
+        let retired = Safeguard::Retired(record::Retired { version: Digest(version) });
+        Ok(Safeguard::append_to(self.log.journal(), &[retired])?)
+    }
+
     /// Appends to the log, after journaling the entry if a restore must not undo it.
     pub(crate) async fn append(&self, candidate: Candidate) -> Result<Logged, LogError> {
         Ok(self

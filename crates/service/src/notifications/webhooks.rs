@@ -27,6 +27,7 @@ use crate::{
     ServiceError, boxed,
     kernel::{
         authorize::{Action, Thing},
+        safeguards::record::Retired,
         sealing::sealed_under,
         setback,
     },
@@ -108,6 +109,7 @@ impl NotificationsService {
         let sealed = self.seal_beside(under, &webhook_bound(under), &registered).await?;
         let registered_at = self.kernel.now();
         let record = WebhookRecord { recipient, under, sealed, registered_at };
+        self.retire_webhook(recipient).await?;
         self.kernel.ledger.webhooks().keep_webhook(&record).await?;
         Ok((WebhookTold { url, registered_at }, secret))
     }
@@ -141,11 +143,20 @@ impl NotificationsService {
             Thing::Program(&caller.program),
         )?;
         let key = caller.key.thumbprint();
+        self.retire_webhook(key).await?;
         match self.kernel.ledger.webhooks().drop_webhook(key).await? {
             true => Ok(()),
             false => {
                 Err(ServiceError::NotFound { what: "webhook for the key", id: key.to_string() })
             }
+        }
+    }
+
+    /// Journals the end of the recipient's webhook, so that a restore does not bring it back.
+    async fn retire_webhook(&self, recipient: Thumbprint) -> Result<(), ServiceError> {
+        match self.kernel.ledger.webhooks().webhook(recipient).await? {
+            Some(record) => self.kernel.journal_retirement(Retired::version_of_webhook(&record)),
+            None => Ok(()),
         }
     }
 

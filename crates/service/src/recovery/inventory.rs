@@ -81,21 +81,10 @@ pub static KINDS: &[Kind] = &[
         entries: "key-approval",
     },
     Kind {
-        fate: Fate::Check,
-        name: "Changes to passkeys and passphrases: one that was removed works again",
-        tables: "wrapped_keys",
-        entries: "",
-    },
-    Kind {
-        fate: Fate::Check,
-        name: "The use of account links: one that was used works again until it expires",
-        tables: "account_links",
-        entries: "",
-    },
-    Kind {
-        fate: Fate::Check,
-        name: "Changes to webhooks: one that was removed is called again",
-        tables: "webhooks",
+        fate: Fate::Lost,
+        name: "New passkeys, passphrases and webhooks. Those that were removed or replaced stay ended, unless the journal \
+            is lost",
+        tables: "wrapped_keys webhooks",
         entries: "",
     },
     Kind {
@@ -183,7 +172,7 @@ pub static KINDS: &[Kind] = &[
     Kind {
         fate: Fate::Handled,
         name: "What every restore ends",
-        tables: "sessions invitations invitation_routes service_accounts",
+        tables: "sessions invitations invitation_routes account_links service_accounts",
         entries: "",
     },
     Kind {

@@ -25,6 +25,7 @@ pub(super) struct Sorted<'a> {
     pub organizations: Vec<&'a record::Organizations>,
     pub access_changes: Vec<&'a record::Access>,
     pub settings: Vec<&'a record::Setting>,
+    pub retirements: Vec<&'a record::Retired>,
 }
 
 impl<'a> Sorted<'a> {
@@ -45,6 +46,7 @@ impl<'a> Sorted<'a> {
                 Safeguard::Organizations(it) => sorted.organizations.push(it),
                 Safeguard::Access(it) => sorted.access_changes.push(it),
                 Safeguard::Setting(it) => sorted.settings.push(it),
+                Safeguard::Retired(it) => sorted.retirements.push(it),
                 // Cancels every kind that `Kernel::append` writes for an entry.
                 Safeguard::Refused(refused) => {
                     sorted.statements.retain(|it| it.leaf != refused.leaf);

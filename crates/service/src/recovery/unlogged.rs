@@ -1,13 +1,14 @@
 //! Restrictions that no entry records, which a restore can lose even if it loses no entry.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use attestry_proof::size::LeafIndex;
 use attestry_store::full::FullLedger;
 
-use super::journal::Safeguards;
+use super::{PAGE, journal::Safeguards};
 use crate::{
     ServiceError,
-    kernel::safeguards::record::{Rule, Setting},
+    kernel::safeguards::record::{Retired, Rule, Setting},
 };
 
 /// Turns on the rules whose last record says so. It turns none off, because that change may have failed.
@@ -31,14 +32,45 @@ pub(super) async fn replay_settings(
     Ok(())
 }
 
+/// Removes the passkeys, passphrases and webhooks that their holders removed or replaced.
+pub(super) async fn replay_retirements(
+    ledger: &FullLedger,
+    records: &[&Retired],
+) -> Result<(), ServiceError> {
+    let retired = BTreeSet::from_iter(records.iter().map(|it| it.version.0));
+    let mut from = LeafIndex(0);
+    while !retired.is_empty() {
+        let keys = ledger.keys(from, PAGE).await?;
+        let Some(last) = keys.last() else { break };
+        from = LeafIndex(last.enrolled.0 + 1);
+        for key in keys.iter().map(|it| it.key.thumbprint()) {
+            for wrapped in ledger.accounts().wrapped_keys_of(key).await? {
+                if retired.contains(&Retired::version_of_wrapped_key(&wrapped)) {
+                    ledger.accounts().remove_wrapped_key(key, wrapped.id).await?;
+                }
+            }
+            let webhook = ledger.webhooks().webhook(key).await?;
+            if webhook.is_some_and(|it| retired.contains(&Retired::version_of_webhook(&it))) {
+                ledger.webhooks().drop_webhook(key).await?;
+            }
+        }
+    }
+    Ok(())
+}
+
 impl Safeguards {
-    /// Applies the journaled settings to a ledger that needs no succession.
+    /// Applies the journaled settings and removals to a ledger that needs no succession.
     ///
     /// # Errors
     /// A failing store. It can be repeated.
     #[doc(hidden)]
-    pub async fn keep_settings(&self, ledger: &FullLedger) -> Result<(), ServiceError> {
-        replay_settings(ledger, &self.all().settings).await
+    pub async fn keep_unlogged_restrictions(
+        &self,
+        ledger: &FullLedger,
+    ) -> Result<(), ServiceError> {
+        let all = self.all();
+        replay_settings(ledger, &all.settings).await?;
+        replay_retirements(ledger, &all.retirements).await
     }
 }
 

@@ -195,6 +195,7 @@ impl Accounts for Fallback {
         remove_wrapped_key(Thumbprint, Hash) -> bool;
         open_link(Hash, i64) -> Option<LinkRecord>;
         spend_link(Hash, i64) -> bool;
+        end_links() -> ();
         recoveries(i64) -> Vec<RecoveryRecord>;
         approved_recoveries(i64) -> Vec<RecoveryRecord>;
         remove_recovery(Thumbprint, Thumbprint) -> bool;

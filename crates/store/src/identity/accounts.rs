@@ -86,6 +86,9 @@ pub trait Accounts: Send + Sync {
     /// Marks a link as used, atomically; `false` if it was not open at `at`.
     fn spend_link(&self, code_digest: Hash, at: i64) -> Answer<'_, bool>;
 
+    /// Marks every link as used.
+    fn end_links(&self) -> Answer<'_, ()>;
+
     /// Stores a request in place of any earlier one for the same lost key.
     fn put_recovery(&self, request: RecoveryRecord) -> Answer<'_, ()>;
 

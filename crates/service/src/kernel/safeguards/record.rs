@@ -3,11 +3,15 @@
 use attestry_log::journal::{GAP, Journal, JournalError};
 use attestry_proof::{
     cose::SignedStatement,
+    hash::Hash,
     payload::{
         fields::{Digest, KeyId, MatterId, SubmissionId},
         succession::Succession,
     },
     record::AccessChange,
+};
+use attestry_store::{
+    identity::accounts::WrappedKeyRecord, notifications::webhooks::WebhookRecord,
 };
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde::{Deserialize, Serialize};
@@ -29,6 +33,7 @@ pub(crate) enum Safeguard {
     Organizations(Organizations),
     Access(Access),
     Setting(Setting),
+    Retired(Retired),
     Refused(Refused),
     Restored(Restored),
 }
@@ -142,6 +147,26 @@ pub(crate) enum Rule {
     DecisionsRequired,
 }
 
+/// A member is about to remove or replace a passkey, a passphrase or a webhook. No entry records that either.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Retired {
+    /// Identifies the stored version that ends.
+    pub version: Digest,
+}
+
+impl Retired {
+    /// A passkey's record is sealed again when the service learns its public key, so its ciphertext is left out.
+    pub(crate) fn version_of_wrapped_key(record: &WrappedKeyRecord) -> Hash {
+        let sealed: &[u8] = if record.is_passkey { &[] } else { &record.sealed };
+        let created_at = record.created_at.to_be_bytes();
+        Hash::of_parts(&[b"attestry/retired-key/v1", record.id.as_bytes(), &created_at, sealed])
+    }
+
+    pub(crate) fn version_of_webhook(record: &WebhookRecord) -> Hash {
+        Hash::of_parts(&[b"attestry/retired-webhook/v1", &record.sealed])
+    }
+}
+
 /// The log refused the entry with this leaf hash, which cancels the earlier records about it.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Refused {
@@ -197,7 +222,7 @@ mod tests {
     use super::*;
 
     /// One record of each kind, as released versions store it. `HASH`, `KEY` and `ID` stand for the long values below.
-    const STORED: [&str; 13] = [
+    const STORED: [&str; 14] = [
         r#"{"type":"started","first":"HASH","size":7,"root":"HASH"}"#,
         r#"{"type":"statement","leaf":"HASH","entry":"AQ==","payload":"Ag==","under":null}"#,
         r#"{"type":"quarantine","leaf":"HASH","issued_at":5,"case":"ID","submissions":["ID"]}"#,
@@ -209,6 +234,7 @@ mod tests {
         r#"{"type":"organizations","nonce":"HASH","changes":"AQ=="}"#,
         r#"{"type":"access","change":{"key-suspended":{"key":"KEY","missing_roles":["legal"]}}}"#,
         r#"{"type":"setting","program":"pilot","rule":"originals-forbidden","is_on":true}"#,
+        r#"{"type":"retired","version":"HASH"}"#,
         r#"{"type":"refused","leaf":"HASH"}"#,
         r#"{"type":"restored","origin":"log.example/second","size":7,"root":"HASH"}"#,
     ];

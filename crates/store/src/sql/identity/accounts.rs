@@ -223,6 +223,11 @@ impl Accounts for SqlLedger {
         .boxed()
     }
 
+    fn end_links(&self) -> Answer<'_, ()> {
+        let query = db::query("UPDATE account_links SET is_used = 1");
+        async move { Ok(query.execute(&self.writer).await.map(drop)?) }.boxed()
+    }
+
     fn put_recovery(&self, request: RecoveryRecord) -> Answer<'_, ()> {
         put_recovery(&self.writer, request).boxed()
     }
