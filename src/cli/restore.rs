@@ -5,9 +5,9 @@ use std::process::ExitCode;
 use attestry_app::replica::Setting;
 use attestry_app::restore::{Replayed, Request, Store, drill_with_replica, restore_with_replica};
 use attestry_service::recovery::Recovered;
+use attestry_terminal::block_on_few_threads;
 
 use super::{
-    block_on,
     output::{Failure, Output, REFUSED},
     storage::StorageArguments,
 };
@@ -90,8 +90,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         accepts_damage: arguments.accept_damage,
         unnamed: &unnamed,
     };
-    let (restored, replica) =
-        block_on(async { restore_with_replica(&request, arguments.storage.backends()?).await })?;
+    let (restored, replica) = block_on_few_threads(async {
+        restore_with_replica(&request, arguments.storage.backends()?).await
+    })?;
     if let Some(backup) = &restored.backup {
         output.good(format_args!("verified and restored the backup {backup}"));
     }
@@ -162,7 +163,7 @@ fn run_drill(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure
             "--successor {DRILL_SUCCESSOR} would reach a service's stores here, so this runs as --drill and restores nothing"
         ));
     }
-    let (drilled, of_replica) = block_on(async {
+    let (drilled, of_replica) = block_on_few_threads(async {
         // Dropping the drill deletes its directory, which holds the log's secret keys.
         let interrupted = attestry_terminal::stop_signal()?;
         tokio::select! {

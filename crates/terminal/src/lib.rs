@@ -15,5 +15,5 @@ pub use self::{
     output::{Output, plain},
     progress::{set_progress_note, show_event, show_progress},
     reports::{describe_release, describe_use, print_decision, print_lineage},
-    runtime::{block_on, stop_signal},
+    runtime::{block_on, block_on_few_threads, stop_signal},
 };

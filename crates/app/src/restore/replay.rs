@@ -18,8 +18,10 @@ use crate::{
     },
 };
 
-/// Segments that are fetched ahead. As many are looked for beyond the first missing one.
-const AHEAD: u64 = 16;
+/// Segments that are fetched ahead from a bucket. As many are looked for beyond the first missing one.
+const AHEAD: usize = 16;
+/// A directory answers quickly, and each segment can take several MiB.
+const AHEAD_IN_DIRECTORY: usize = 2;
 
 /// What the replica added to a backup.
 #[derive(Clone, Debug, Default, Serialize, serde::Deserialize)]
@@ -143,7 +145,8 @@ impl Reader {
         let fetch =
             async |number| Ok::<_, Failure>((number, archive.segment(start.chain, number).await?));
         let numbers = stream::iter(start.segment.max(1)..=last);
-        let mut segments = numbers.map(fetch).buffered(AHEAD as usize);
+        let ahead = if archive.place.is_bucket() { AHEAD } else { AHEAD_IN_DIRECTORY };
+        let mut segments = numbers.map(fetch).buffered(ahead);
         while let Some((number, found)) = segments.try_next().await? {
             let name = segment_name(start.chain, number);
             match found {
@@ -164,7 +167,7 @@ impl Reader {
                 _ if number == start.segment => {}
                 Found::Damaged => return Ok(Some(format!("{name} is damaged"))),
                 Found::Missing => {
-                    let later: Vec<_> = segments.take(AHEAD as usize).try_collect().await?;
+                    let later: Vec<_> = segments.take(AHEAD).try_collect().await?;
                     let is_hole = later.iter().any(|(_, it)| !matches!(it, Found::Missing))
                         && !archive.has_segment(start.chain, number).await?;
                     return Ok(is_hole.then(|| format!("{name} is missing")));
