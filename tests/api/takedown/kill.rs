@@ -162,6 +162,8 @@ async fn kill_at(steps: Vec<&str>) {
         service.kill().await.unwrap();
 
         let storage = Storage::new(data.clone(), None);
+        // A restore of this state, after the loss of the machine, must find no damage.
+        assert_eq!(findings(&storage).await, [""; 0], "at a kill when {step}");
         let application = open(&storage).await.unwrap();
         let service = application.service();
         let deadline = Instant::now() + TIMEOUT;

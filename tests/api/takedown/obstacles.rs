@@ -16,7 +16,7 @@ use super::{
     Scene,
     erasure::{Needles, Storehouse, copy_tree, open, planted, put_back, require_all},
 };
-use crate::api::support::{Refusal, Step, Work, stopped};
+use crate::api::support::{Refusal, Step, Work, findings, stopped};
 
 const FILE_ERASED: Refusal = (409, "file-erased", "File was erased");
 
@@ -35,6 +35,34 @@ async fn stuck(scene: &Scene) -> (Work, Needles, PathBuf) {
     let (work, needles) = planted(scene).await;
     let object = storehouse.objects().into_keys().find(|path| !before.contains_key(path)).unwrap();
     (work, needles, obstruct(object.parent().unwrap()))
+}
+
+/// A machine can be lost in this state, and its restore must not refuse the replica.
+#[tokio::test]
+async fn an_erasure_that_has_destroyed_only_the_keys_is_no_damage() {
+    crate::api::support::stay_on_sqlite();
+    let scene = Scene::new().await;
+    let (server, storehouse) = (&scene.server, Storehouse::of(&scene.server));
+    let (whole, ..) = stuck(&scene).await;
+    let before = storehouse.objects();
+    let partial = Work::attested(server, &scene.owner).await;
+    for object in storehouse.objects().into_keys().filter(|path| !before.contains_key(path)) {
+        obstruct(object.parent().unwrap());
+    }
+    scene.objected_to(&[whole.id.to_string(), format!("{} {}", partial.id, partial.file())]).await;
+    let vault = server.service.vault();
+    let are_keys_gone = async || {
+        let is_file_gone = vault.hash_file(partial.id, partial.file()).await.is_err();
+        (is_file_gone && vault.existing_key(whole.id).await.is_err()).then_some(())
+    };
+    scene.until("the keys are destroyed", are_keys_gone).await;
+
+    let directory = stopped(scene.server).await;
+    let storage = Storage::new(directory.path().join("data"), None);
+    let mut found = findings(&storage).await;
+    // The obstacles themselves cannot be listed.
+    found.retain(|finding| !finding.starts_with("objects"));
+    assert_eq!(found, [""; 0]);
 }
 
 #[tokio::test]

@@ -12,6 +12,7 @@ mod entitled;
 mod entries;
 mod facts;
 mod files;
+mod interrupted;
 mod matters;
 mod orders;
 mod parties;
@@ -123,8 +124,11 @@ pub async fn check(
         note_key: None,
         recorded: Default::default(),
         recorded_before_signing: Vec::new(),
+        erasures: Default::default(),
     };
     check.integrity().await;
+    let erasures = check.read_erasures().await;
+    check.settle("erasures", erasures);
     let extent = extent(subject.ledger, check.findings).await?;
     let mut facts = Facts::new(subject.log_keys.service);
     check.log(extent, &mut facts).await;
@@ -159,6 +163,7 @@ struct Check<'a> {
     >,
     /// The submissions with a second reading or an end client. Their contractors may never have signed them.
     recorded_before_signing: Vec<uuid::Uuid>,
+    erasures: interrupted::Erasures,
 }
 
 impl Check<'_> {

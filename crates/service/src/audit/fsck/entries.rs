@@ -311,6 +311,7 @@ impl Check<'_> {
         }
         let key = match vault.existing_key(submission).await {
             Ok(key) => Some(key),
+            Err(error) if self.is_being_erased(submission, &error) => None,
             Err(error) => {
                 self.findings.report(Place::row("submission_keys", submission), error);
                 None

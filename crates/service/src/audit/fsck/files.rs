@@ -204,6 +204,10 @@ impl Check<'_> {
             let read = in_sets(page.iter().map(|row| FileCheck::run(subject, vault, row))).await;
             for (row, read) in page.iter().zip(read) {
                 match read? {
+                    Some(FileCheck { content: Err(_), key_subject: None, .. })
+                        if self.is_erasing_files(&row.subject) => {}
+                    Some(read)
+                        if read.content.is_err() && self.is_left_over(&row.subject).await => {}
                     Some(read) => self.report_file(row, read),
                     None => self.findings.report(
                         Place::pair("files", &row.subject, &row.sha256),
@@ -297,6 +301,7 @@ impl Check<'_> {
                     format!("received is {}, but its parts have {received} bytes", row.received);
                 self.findings.report(place(), problem);
             }
+            Err(_) if self.is_left_over(&row.subject).await => {}
             Err(error) => self.broken(place(), &error),
         }
         Ok(())
@@ -315,6 +320,7 @@ impl Check<'_> {
                 match read {
                     Ok(missing) if missing.is_empty() => {}
                     Ok(missing) => self.missing(row, &missing).await?,
+                    Err(_) if self.is_left_over(&row.submission).await => {}
                     Err(problem) => self.findings.report(place(), problem),
                 }
             }
