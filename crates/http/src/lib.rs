@@ -89,6 +89,12 @@ pub struct AppState {
     pub links: Arc<link_rate::LinkRate>,
 }
 
+/// The body with which a download answers `HEAD`. It has no known length, so that the response claims none.
+#[doc(hidden)]
+pub fn unsent_body() -> axum::body::Body {
+    axum::body::Body::from_stream(futures_util::stream::empty::<std::io::Result<bytes::Bytes>>())
+}
+
 /// Every route with the usual limits.
 pub fn router(app: AppState) -> Router {
     router_with(app, Limits::default())

@@ -95,6 +95,25 @@ pub(crate) struct Proven {
 }
 
 impl ReleasesService {
+    /// The release, if the caller may download it now. This logs nothing, so it can answer a request that takes no content.
+    ///
+    /// # Errors
+    /// As [`Self::download_release`].
+    #[boxed]
+    pub async fn downloadable(
+        &self,
+        caller: &KeyRecord,
+        program: &str,
+        version: &str,
+    ) -> Result<ReleaseTold, ServiceError> {
+        let release = self.release(caller, program, version).await?;
+        self.kernel.authorize(Some(caller), Action::DownloadRelease, Thing::Program(program))?;
+        self.require_logged(&release.record).await?;
+        self.require_acceptance(caller, program).await?;
+        self.kernel.vault.check_objects().await?;
+        Ok(release)
+    }
+
     /// Lets the caller take a release along; that is logged first.
     ///
     /// # Errors
@@ -108,11 +127,7 @@ impl ReleasesService {
         after: Option<Uuid>,
         session: SessionMethod,
     ) -> Result<Download, ServiceError> {
-        let release = self.release(caller, program, version).await?;
-        self.kernel.authorize(Some(caller), Action::DownloadRelease, Thing::Program(program))?;
-        self.require_logged(&release.record).await?;
-        self.require_acceptance(caller, program).await?;
-        self.kernel.vault.check_objects().await?;
+        let release = self.downloadable(caller, program, version).await?;
         let note = after.map(|after| Line::new(&format!("members after {after}"))).transpose();
         let note = note.map_err(|error| ServiceError::Malformed {
             what: "member",

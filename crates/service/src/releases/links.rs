@@ -3,8 +3,10 @@
 //! Nothing is kept of a link: it says who made it, for which release and until when, under a keyed
 //! fingerprint. So it is good for what its maker may do at the moment it is used, and no more.
 
+use std::sync::Arc;
+
 use attestry_proof::{hash::Hash, key::Thumbprint, payload::access::SessionMethod};
-use attestry_store::ledger::KeyRecord;
+use attestry_store::{ledger::KeyRecord, releases::ReleaseRecord};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use uuid::Uuid;
 
@@ -112,14 +114,31 @@ impl ReleasesService {
         link: OpenedLink,
         after: Option<Uuid>,
     ) -> Result<Download, ServiceError> {
-        let OpenedLink { holder, release } = link;
+        let (key, record) = self.resolve_link(link).await?;
+        let which = (record.program.as_str(), record.version.as_str());
+        let download = self.download_release(&key, which, after, SessionMethod::Link).await?;
+        Ok(Download { is_by_link: true, ..download.for_plain_tools() })
+    }
+
+    /// Checks that a link would deliver its release now, and logs nothing.
+    ///
+    /// # Errors
+    /// As [`Self::download_by_link`].
+    #[boxed]
+    pub async fn check_link(&self, link: OpenedLink) -> Result<(), ServiceError> {
+        let (key, record) = self.resolve_link(link).await?;
+        self.downloadable(&key, &record.program, &record.version).await.map(drop)
+    }
+
+    async fn resolve_link(
+        &self,
+        OpenedLink { holder, release }: OpenedLink,
+    ) -> Result<(Arc<KeyRecord>, ReleaseRecord), ServiceError> {
         let key = self.kernel.valid_key(holder).await?;
         let record = self.kernel.ledger.uses().release_with(release).await?;
         let record = record
             .ok_or_else(|| ServiceError::NotFound { what: "release", id: release.to_string() })?;
-        let which = (record.program.as_str(), record.version.as_str());
-        let download = self.download_release(&key, which, after, SessionMethod::Link).await?;
-        Ok(Download { is_by_link: true, ..download.for_plain_tools() })
+        Ok((key, record))
     }
 
     async fn link_fingerprint(

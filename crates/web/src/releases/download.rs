@@ -7,7 +7,7 @@ use attestry_http::{App, purpose::session_method};
 use axum::{
     body::Body,
     extract::{Path, State},
-    http::header,
+    http::{Method, header},
     response::{IntoResponse as _, Response},
 };
 
@@ -17,11 +17,18 @@ use crate::{frame::Frame, identity::session::to_sign_in};
 pub(super) async fn zip(
     State(app): App,
     f: Frame,
+    method: Method,
     Path(version): Path<String>,
 ) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let (key, session) = (&member.caller.key, session_method(member.caller.session.as_ref()));
-    let download = app.service.releases.download_zip(key, &version, session).await?;
+    let body = if method == Method::HEAD {
+        app.service.releases.downloadable(key, &key.program, &version).await?;
+        attestry_http::unsent_body()
+    } else {
+        let download = app.service.releases.download_zip(key, &version, session).await?;
+        Body::from_stream(Arc::clone(&app.service).send_zip(download))
+    };
     // Program names and versions have no characters that need quoting.
     let disposition = format!("attachment; filename=\"{}-{version}.zip\"", key.program);
     let headers = [
@@ -29,5 +36,5 @@ pub(super) async fn zip(
         (header::CACHE_CONTROL, "private, no-store"),
         (header::CONTENT_DISPOSITION, disposition.as_str()),
     ];
-    Ok((headers, Body::from_stream(Arc::clone(&app.service).send_zip(download))).into_response())
+    Ok((headers, body).into_response())
 }

@@ -12,7 +12,7 @@ use axum::{
     Json,
     body::Body,
     extract::{Path, Query, State},
-    http::{HeaderValue, StatusCode, header},
+    http::{HeaderValue, Method, StatusCode, header},
     response::{IntoResponse as _, Response},
 };
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -77,15 +77,20 @@ async fn link(
 )]
 async fn download(
     State(app): App,
+    method: Method,
     Path(secret): Path<String>,
     Query(page): Query<After>,
 ) -> Result<Response, Problem> {
     let link = app.service.releases.open_link(&secret).await?;
     app.admit_download(link.holder).await.map_err(too_many)?;
-    let download = app.service.releases.download_by_link(link, page.logged_after()).await?;
-    let download = page.narrow(download);
-    let archive = Arc::clone(&app.service).send_release(download);
+    let body = if method == Method::HEAD {
+        app.service.releases.check_link(link).await?;
+        crate::unsent_body()
+    } else {
+        let download = app.service.releases.download_by_link(link, page.logged_after()).await?;
+        Body::from_stream(Arc::clone(&app.service).send_release(page.narrow(download)))
+    };
     // Members may be withdrawn meanwhile, so a position in bytes would lead elsewhere the next time.
     let no_ranges = [(header::ACCEPT_RANGES, HeaderValue::from_static("none"))];
-    Ok((private("application/x-tar"), no_ranges, Body::from_stream(archive)).into_response())
+    Ok((private("application/x-tar"), no_ranges, body).into_response())
 }

@@ -19,7 +19,7 @@ use axum::{
     Json,
     body::Body,
     extract::{Path, Query, State},
-    http::{HeaderValue, StatusCode, header},
+    http::{HeaderValue, Method, StatusCode, header},
     response::{IntoResponse, Response},
 };
 use bytes::Bytes;
@@ -295,8 +295,13 @@ async fn content(
     Path((program, version)): Path<(String, String)>,
     Query(page): Query<After>,
     Query(Listed { listed }): Query<Listed>,
+    method: Method,
     caller: Caller,
 ) -> Result<Response, Problem> {
+    if method == Method::HEAD {
+        app.service.releases.downloadable(&caller.key, &program, &version).await?;
+        return Ok((private("application/x-tar"), crate::unsent_body()).into_response());
+    }
     let (which, session) =
         ((program.as_str(), version.as_str()), session_method(caller.session.as_ref()));
     let download = app
