@@ -16,9 +16,9 @@ pub const fn shows(reader: Reader, kind: StatementKind) -> bool {
         Reader::Legal | Reader::Auditor => true,
         // Who looked, what somebody else claims, and decisions, whose facts tell of holds and cases,
         // are not for whoever they are about.
-        Reader::Contractor | Reader::Reviewer => {
-            kind.is_contractor() || matches!(kind, Kind::Review | Kind::Scan)
-        }
+        Reader::Reviewer => kind.is_contractor() || matches!(kind, Kind::Review | Kind::Scan),
+        // A counter-notice is the contractor's own statement.
+        Reader::Contractor => shows(Reader::Reviewer, kind) || matches!(kind, Kind::CounterNotice),
         // Every other attestation has names or free text; its facts come with releases.
         Reader::Consumer => matches!(kind, Kind::Manifest),
         Reader::Public => false,

@@ -27,13 +27,36 @@ use crate::{
     legal::cases::response::Matter,
 };
 
+/// Most submissions that a report names as exported without their files.
+const NAMED_MAX: usize = 10;
 /// Most files in the load file: half of what an index may name.
 const LISTED_MAX: u64 = MAX_PACK_FILES as u64 / 2;
+
+/// A submission that may go into a pack.
+struct Exportable {
+    /// Its first entry.
+    opened: u64,
+    /// The most files that its pack can list.
+    files: u64,
+    are_files_withheld: bool,
+}
+
+/// It gives no reason, because a contractor is not told of legal holds.
+fn withheld_files(submissions: &BTreeSet<Uuid>) -> String {
+    let mut lines = vec!["These submissions are restricted at present, so the pack has their records but not their files:".to_owned()];
+    lines.extend(submissions.iter().take(NAMED_MAX).map(Uuid::to_string));
+    if submissions.len() > NAMED_MAX {
+        lines.push(format!("and {} more", submissions.len() - NAMED_MAX));
+    }
+    lines.join("\n")
+}
 
 /// A combined pack that was authorized and is ready to be sent.
 pub struct CombinedPack {
     pub(super) officer: KeyRecord,
     pub(super) stated: Stated,
+    /// What is logged for a member whose files are left out.
+    pub(super) stated_without_files: Stated,
     pub(super) chosen: Chosen,
     pub(super) gathering: Gathering,
     pub(super) matter: Option<Matter>,
@@ -121,11 +144,16 @@ impl AuditService {
                 .map(|id| self.exportable(caller, (&scope, request, snapshot.head.size), *id)),
         )
         .await?;
-        for (id, (opened, files)) in ids.iter().zip(checked) {
-            if opened < snapshot.head.size.0 {
+        let mut without_files = BTreeSet::new();
+        for (id, member) in ids.iter().zip(checked) {
+            if member.opened < snapshot.head.size.0 {
                 chosen.submissions.insert(*id);
-                listed += files;
+                listed += member.files;
+                without_files.extend(member.are_files_withheld.then_some(*id));
             }
+        }
+        if !without_files.is_empty() {
+            chosen.about.facts.push(("Files withheld", withheld_files(&without_files)));
         }
         stated.purpose.ok_or(ServiceError::PurposeMissing)?;
         if request.reader == Reader::Contractor {
@@ -141,9 +169,18 @@ impl AuditService {
             )));
         }
         let of = format!("pack of {}", scope.description());
-        let stated =
-            Stated { note: Some(request.note(&of, stated.note.as_ref())?), ..stated.clone() };
+        let logged = |request: PackRequest| {
+            let note = request.note(&of, stated.note.as_ref())?;
+            Ok::<_, ServiceError>(Stated { note: Some(note), ..stated.clone() })
+        };
+        let stated = logged(request)?;
+        let stated_without_files = if without_files.is_empty() {
+            stated.clone()
+        } else {
+            logged(PackRequest { natives: false, ..request })?
+        };
         let mut gathering = self.begin_gathering(request, format, snapshot).await?;
+        gathering.without_files = without_files;
         gathering.only_case =
             matter.as_ref().filter(|_| !request.reader.is_shown_all()).map(|it| it.response.case);
         if request.at.is_some() {
@@ -153,7 +190,7 @@ impl AuditService {
         if chosen.named.is_none() {
             Box::pin(self.require_any_readable(&chosen.submissions, &gathering)).await?;
         }
-        chosen.about.other = self.describe_items(&chosen.items, request.reader).await?;
+        chosen.about.other = self.describe_items(&chosen.items).await?;
         let progress = ExportProgress {
             is_running: true,
             total: chosen.submissions.len(),
@@ -163,6 +200,7 @@ impl AuditService {
             officer: caller.clone(),
             progress: Arc::new(Mutex::new(progress)),
             stated,
+            stated_without_files,
             chosen,
             gathering,
             matter,
@@ -234,13 +272,13 @@ impl AuditService {
         Ok(())
     }
 
-    /// The first entry of a submission that the caller may export, and the most files that its pack can list.
+    /// Checks that the caller may export a submission.
     async fn exportable(
         &self,
         caller: &KeyRecord,
         (scope, request, size): (&PackScope, PackRequest, attestry_proof::size::TreeSize),
         id: Uuid,
-    ) -> Result<(u64, u64), ServiceError> {
+    ) -> Result<Exportable, ServiceError> {
         let found = self.kernel.submission_for(caller, Action::ExportContent, id).await;
         let record = match found.map(|(record, _)| record) {
             Err(ServiceError::NotFound { .. } | ServiceError::Forbidden(_))
@@ -254,14 +292,19 @@ impl AuditService {
             }
             found => found?,
         };
-        request.require_deliverable(&record, size)?;
+        let are_files_withheld = match request.require_deliverable(&record, size) {
+            // A person cannot select other submissions, and has a right to the rest of their data.
+            Err(_) if scope.is_own_data_of(request.reader) => true,
+            checked => checked.map(|()| false)?,
+        };
         attestry_store::sets::regroup().await;
         let lists = match self.kernel.ledger.manifests_of(id).await.map_err(ServiceError::from) {
             // The pack will name it as unreadable.
             Err(error) if error.is_damage() => Vec::new(),
             lists => lists?,
         };
-        Ok((record.opened.0, lists.iter().map(|list| list.files).sum()))
+        let files = lists.iter().map(|list| list.files).sum();
+        Ok(Exportable { opened: record.opened.0, files, are_files_withheld })
     }
 
     /// Writes a combined pack into a stream, which ends with an error if anything fails.

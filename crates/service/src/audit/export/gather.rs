@@ -83,6 +83,8 @@ pub(super) struct Gathering {
     pub(super) as_of: Timestamp,
     /// In a claimant's package: their case. Holds and other cases leave no trace in it.
     pub(super) only_case: Option<Uuid>,
+    /// The members whose files are left out, although the request asks for files.
+    pub(super) without_files: BTreeSet<Uuid>,
     /// The takedown rules at that size, for a reader from whom some cases are withheld.
     rules: Option<Rules>,
     /// The policy bundles that were read, by digest.
@@ -149,6 +151,7 @@ impl AuditService {
             },
             bundles: Default::default(),
             only_case: None,
+            without_files: BTreeSet::new(),
         })
     }
 
@@ -201,7 +204,8 @@ impl AuditService {
         let is_production = gathering.is_production();
         let Gathering { request, format, snapshot, origin, as_of, rules, only_case, .. } =
             gathering;
-        let (request, size) = (*request, snapshot.head.size);
+        let natives = request.natives && !gathering.without_files.contains(&submission);
+        let (request, size) = (PackRequest { natives, ..*request }, snapshot.head.size);
         let mut found = Found::new();
         self.add_about(submission, (size, request, bytes_max), &mut found).await?;
         let Some(first) = found.keys().next().copied() else {

@@ -105,9 +105,11 @@ impl Members<'_> {
     }
 
     fn log(self, ids: &[Uuid]) -> Result<(), ServiceError> {
-        let (CombinedPack { officer, stated, .. }, act) =
+        let (CombinedPack { officer, stated, stated_without_files, gathering, .. }, act) =
             (self.pack, (AccessAct::Export, AccessObject::Record));
         let log = |id: &Uuid| {
+            let stated =
+                if gathering.without_files.contains(id) { stated_without_files } else { stated };
             self.service.kernel.open_sealed(officer, Action::ExportContent, *id, act, stated)
         };
         self.runtime.block_on(try_in_sets(ids.iter().map(log))).map(drop)

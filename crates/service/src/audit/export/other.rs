@@ -3,10 +3,7 @@
 use std::io::{self, Write};
 
 use attestry_export::{Native, archive::PackWriter, combined::Other};
-use attestry_proof::pack::{
-    Reader,
-    production::{OtherFile, other_path},
-};
+use attestry_proof::pack::production::{OtherFile, other_path};
 use chrono::DateTime;
 
 use super::natives::Natives;
@@ -19,14 +16,10 @@ use crate::{
 
 impl AuditService {
     /// A row for each file of these items, in their order.
-    pub(super) async fn describe_items(
-        &self,
-        items: &[Item],
-        reader: Reader,
-    ) -> Result<Vec<Other>, ServiceError> {
+    pub(super) async fn describe_items(&self, items: &[Item]) -> Result<Vec<Other>, ServiceError> {
         let mut rows = Vec::new();
         for Item { record, title, files } in items {
-            let profile = match record.person.filter(|_| reader != Reader::Auditor) {
+            let profile = match record.person {
                 Some(person) => self.identity.profile(person).await?,
                 None => None,
             };

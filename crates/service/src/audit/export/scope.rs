@@ -63,6 +63,17 @@ impl PackScope {
         }
     }
 
+    /// Whether the pack answers a person's request for their own data.
+    pub(super) const fn is_own_data_of(&self, reader: Reader) -> bool {
+        matches!((self, reader), (Self::Person(_), Reader::Contractor))
+    }
+
+    /// Whether this reader gets drafts and attachments. The service itself shows them only to legal officers, and a
+    /// draft to its contractor.
+    const fn has_items_for(&self, reader: Reader) -> bool {
+        matches!(reader, Reader::Legal) || self.is_own_data_of(reader)
+    }
+
     /// Whether this reader is told how the submissions were chosen.
     const fn is_shown_to(&self, reader: Reader) -> bool {
         match self {
@@ -104,12 +115,18 @@ impl AuditService {
             (PackScope::Person(id), _) => Items::OfPerson(*id),
             _ => Items::OriginalsOf(&chosen.submissions),
         };
-        let is_own = reader == Reader::Contractor && matches!(scope, PackScope::Person(_));
-        let items = match reader.is_shown_all() || is_own {
-            true => Box::pin(self.legal.items(officer, which)).await?,
-            false => Vec::new(),
+        let items = if scope.has_items_for(reader) {
+            Box::pin(self.legal.items(officer, which)).await?
+        } else {
+            Vec::new()
         };
-        let chosen = if scope.is_shown_to(reader) { chosen } else { selection(chosen.submissions) };
+        let mut chosen =
+            if scope.is_shown_to(reader) { chosen } else { selection(chosen.submissions) };
+        if reader == Reader::Auditor {
+            let withheld =
+                "Any portal drafts and case attachments, which only legal officers may read";
+            chosen.about.facts.push(("Not included", withheld.to_owned()));
+        }
         Ok(Chosen { items, ..chosen })
     }
 
