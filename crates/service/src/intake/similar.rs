@@ -1,6 +1,6 @@
 //! Finding files in the index by their sketches, and recognizing erased text.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use attestry_proof::hash::Hash;
 use attestry_store::{
@@ -169,36 +169,70 @@ impl IntakeService {
         &self,
         file: &Example,
     ) -> Result<Vec<(Hash, Uuid)>, ServiceError> {
-        let key = self.sketch_key().await?;
-        let pairs: HashMap<i64, Pair> =
-            file.possible_pairs().into_iter().map(|pair| (pair_mark(&key, pair), pair)).collect();
+        let pairs = self.marked_pairs(file).await?;
         let marks: Vec<i64> = pairs.keys().copied().collect();
-        let mut found: BTreeMap<(Hash, Uuid, usize), Vec<Pair>> = BTreeMap::new();
-        for BannedMark { mark, fingerprint, submission, total } in
-            self.kernel.ledger.duplicates().banned_marks(&marks).await?
-        {
-            found.entry((fingerprint, submission, total)).or_default().extend(pairs.get(&mark));
-        }
-        let (mut bans, mut whole) = (Vec::new(), BTreeMap::<_, (Vec<Pair>, usize)>::new());
-        for ((ban, submission, total), pairs) in found {
-            bans.extend(
-                (total == FIRST_PAIRS && is_contained(&pairs, total)).then_some((ban, submission)),
+        let shared = self.kernel.ledger.duplicates().banned_marks(&marks).await?;
+        Ok(matching_bans(file, &pairs, shared))
+    }
+
+    /// As [`Self::text_bans_on`], among bans that are not stored.
+    pub(crate) async fn text_bans_among(
+        &self,
+        file: &Example,
+        bans: &[&TextBan],
+    ) -> Result<Vec<(Hash, Uuid)>, ServiceError> {
+        let pairs = self.marked_pairs(file).await?;
+        let mut shared = BTreeSet::new();
+        for ban in bans {
+            let marks = ban.marks.iter().filter(|mark| pairs.contains_key(mark));
+            shared.extend(
+                marks.map(|mark| (*mark, ban.fingerprint, ban.submission, ban.marks.len())),
             );
-            let (all, banned) = whole.entry((ban, submission)).or_default();
-            all.extend(pairs);
-            *banned += total;
         }
-        whole.retain(|_, (pairs, banned)| file.is_banned_by(pairs, *banned));
-        bans.extend(whole.into_keys());
-        bans.sort_unstable();
-        bans.dedup();
-        Ok(bans)
+        let shared = shared.into_iter().map(|(mark, fingerprint, submission, total)| BannedMark {
+            mark,
+            fingerprint,
+            submission,
+            total,
+        });
+        Ok(matching_bans(file, &pairs, shared))
+    }
+
+    async fn marked_pairs(&self, file: &Example) -> Result<HashMap<i64, Pair>, ServiceError> {
+        let key = self.sketch_key().await?;
+        Ok(file.possible_pairs().into_iter().map(|pair| (pair_mark(&key, pair), pair)).collect())
     }
 
     /// Bans are made from the index's marks and outlive any index, so both use the key that every backup has.
     pub(super) async fn sketch_key(&self) -> Result<SubmissionKey, ServiceError> {
         Ok(self.kernel.vault.submission_key(REFUSED_FILES).await?)
     }
+}
+
+/// The bans with which a file shares enough marks to be a copy.
+fn matching_bans(
+    file: &Example,
+    pairs: &HashMap<i64, Pair>,
+    shared: impl IntoIterator<Item = BannedMark>,
+) -> Vec<(Hash, Uuid)> {
+    let mut found: BTreeMap<(Hash, Uuid, usize), Vec<Pair>> = BTreeMap::new();
+    for BannedMark { mark, fingerprint, submission, total } in shared {
+        found.entry((fingerprint, submission, total)).or_default().extend(pairs.get(&mark));
+    }
+    let (mut bans, mut whole) = (Vec::new(), BTreeMap::<_, (Vec<Pair>, usize)>::new());
+    for ((ban, submission, total), pairs) in found {
+        bans.extend(
+            (total == FIRST_PAIRS && is_contained(&pairs, total)).then_some((ban, submission)),
+        );
+        let (all, banned) = whole.entry((ban, submission)).or_default();
+        all.extend(pairs);
+        *banned += total;
+    }
+    whole.retain(|_, (pairs, banned)| file.is_banned_by(pairs, *banned));
+    bans.extend(whole.into_keys());
+    bans.sort_unstable();
+    bans.dedup();
+    bans
 }
 
 pub(super) fn keyed(key: &SubmissionKey, sketch: &Sketch) -> Sketch {

@@ -21,7 +21,7 @@ use tokio::sync::MutexGuard;
 use uuid::Uuid;
 
 use self::index::JournalFacts;
-pub(crate) use self::record::Safeguard;
+pub(crate) use self::{index::ErasedClaim, record::Safeguard};
 use super::{Kernel, own_ids::REFUSED_FILES};
 use crate::ServiceError;
 

@@ -5,7 +5,7 @@ use std::{
     sync::Arc,
 };
 
-use attestry_proof::{hash::Hash, key::Thumbprint, size::LeafIndex};
+use attestry_proof::{hash::Hash, size::LeafIndex};
 use attestry_store::{
     legal::{ConcernedSubmission, ErasureCounts, ErasureRecord},
     sets::{SET_SIZE, in_sets},
@@ -89,7 +89,14 @@ impl LegalService {
         }
         if has_bans {
             self.kernel.ledger.duplicates().ban_texts(&texts).await?;
-            affected.extend(self.accepted_since(since).await?);
+            // This work came too late for the search, and too early for the bans.
+            affected.extend(self.clearance.accepted_since(since).await?);
+        }
+        for (case, position) in Box::pin(self.other_claims_on(orders)).await? {
+            match Box::pin(self.clearance.preserve_claim(case, &orders[position])).await {
+                Err(error) if error.is_damage() => all[position] = None,
+                flagged => affected.extend(flagged?),
+            }
         }
         self.clearance.decide_again(Vec::from_iter(affected)).await;
         Ok(all)
@@ -114,23 +121,6 @@ impl LegalService {
             }
         }
         Ok(legal.note_counted(&counted).await?)
-    }
-
-    /// Work that was both attested and accepted from this position on: too late for the search, and too early for the bans.
-    async fn accepted_since(&self, since: LeafIndex) -> Result<Vec<Uuid>, ServiceError> {
-        let end = self.kernel.ledger.head().await?.map_or(0, |head| head.size.0);
-        let mut subjects = BTreeSet::new();
-        for from in (since.0..end).step_by(PAGE) {
-            let mut entries = self.kernel.ledger.entries(LeafIndex(from), PAGE as u32).await?;
-            entries.retain(|it| self.kernel.log.service_key(Thumbprint(it.issuer)).is_none());
-            subjects.extend(entries.iter().filter_map(|it| Uuid::from_slice(&it.subject).ok()));
-        }
-        let mut records = self.kernel.records_of(&Vec::from_iter(subjects)).await?;
-        records.retain(|it| {
-            it.last_attested >= Some(since)
-                && it.current_review().is_some_and(|review| review.accepted)
-        });
-        Ok(records.iter().map(|it| it.id).collect())
     }
 }
 

@@ -1,9 +1,22 @@
 //! How far a case reaches beyond its list: which copies it blocks, and which releases it spares.
 
-use attestry_proof::{hash::Hash, size::LeafIndex};
+use attestry_proof::{hash::Hash, payload::case::CaseChannel, size::LeafIndex};
 use uuid::Uuid;
 
+use super::CaseRecord;
 use crate::confidential::Answer;
+
+/// The service suspends work on these grounds by itself, and they say nothing about anyone else's copy.
+pub(crate) const OWN_GROUNDS: [&str; 4] = ["withdrawal", "retention", "misuse", "restore"];
+
+impl CaseRecord {
+    /// Whether a third party objects to the content.
+    #[must_use]
+    pub fn is_claim(&self) -> bool {
+        !matches!(self.channel, CaseChannel::Withdrawal | CaseChannel::Retention)
+            && !OWN_GROUNDS.contains(&self.ground.as_str())
+    }
+}
 
 /// A submission that is quarantined, in whole or in part, because a third party objects to its content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

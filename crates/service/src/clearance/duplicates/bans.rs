@@ -119,7 +119,7 @@ impl ClearanceService {
     }
 
     /// The journal records that recognize banned or claimed files, because a restore may lose the files themselves.
-    async fn ban_records(
+    pub(super) async fn ban_records(
         &self,
         (case, submission, claim): (Uuid, Uuid, Option<String>),
         fingerprints: &[Hash],
@@ -145,6 +145,7 @@ impl ClearanceService {
                 texts: std::mem::take(&mut texts),
                 copies: std::mem::take(&mut copies),
                 copy_owners: copy_owners.clone(),
+                erasure: None,
             })
         })))
     }
@@ -313,7 +314,9 @@ impl ClearanceService {
             copies.retain(|(holder, file)| *file != Hash::of(b"") && !originals.contains(holder));
             return Ok(copies);
         }
-        let flagged = self.intake.flagged_for(id).await?;
+        let mut flagged = self.intake.flagged_for(id).await?;
+        // A withdrawal decides nothing about a claim, whose flags must end if it fails.
+        flagged.retain(|it| is_objection || it.flag != Flag::DisputedContent);
         copies.extend(flagged.iter().map(|file| (file.submission, file.sha256)));
         copies.retain(|(holder, _)| !originals.contains(holder));
         Ok(copies)

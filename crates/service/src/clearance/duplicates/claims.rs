@@ -17,7 +17,7 @@ use super::{Contents, similar::Examined};
 use crate::{
     ServiceError,
     clearance::{ClearanceService, status::left_for_later},
-    kernel::safeguards::Safeguard,
+    kernel::safeguards::{ErasedClaim, Safeguard},
 };
 
 /// How long one round looks for copies. The rest of a large case follows in later rounds.
@@ -43,7 +43,12 @@ impl ClearanceService {
         if step == followed.until {
             return Ok(());
         }
-        let claims: HashSet<Claim> = store.claims().await?.into_iter().collect();
+        let erased = Box::pin(self.follow_erased_claims()).await?;
+        let mut claims: HashSet<Claim> = store.claims().await?.into_iter().collect();
+        claims.extend(erased.open.keys());
+        if erased.has_new_bans {
+            followed.claims = None;
+        }
         if followed.claims.as_ref().is_none_or(|known| !known.is_subset(&claims)) {
             if !self.compare_again(store.disputed().await?).await {
                 return Ok(());
@@ -57,7 +62,10 @@ impl ClearanceService {
         }
         let (started, mut done, mut records) = (Instant::now(), Vec::new(), Vec::new());
         for some in new.chunks(2 * SET_SIZE) {
-            let found = in_sets(some.iter().map(|claim| self.copies_of_claimed(*claim))).await;
+            let found = in_sets(some.iter().map(|claim| {
+                self.copies_of_claimed(*claim, erased.open.get(claim).map(AsRef::as_ref))
+            }))
+            .await;
             for (claim, found) in some.iter().zip(found) {
                 match found {
                     Ok((copies, own)) => {
@@ -73,16 +81,22 @@ impl ClearanceService {
         }
         Safeguard::append_to(self.kernel.log.journal(), &records)?;
         known.extend(done);
-        followed.until = step.filter(|_| known.len() == claims.len());
+        followed.until = step.filter(|_| known.len() == claims.len() && !erased.has_bans_due);
         Ok(())
     }
 
     async fn copies_of_claimed(
         &self,
         claim: Claim,
+        erased: Option<&ErasedClaim>,
     ) -> Result<(BTreeSet<Uuid>, Vec<Safeguard>), ServiceError> {
         let mut records = Vec::new();
-        let Some(target) = self.target_of(claim).await? else { return Ok(Default::default()) };
+        if let Some(erased) = erased {
+            return Ok((Box::pin(self.possible_copies(erased)).await?, records));
+        }
+        let Some(target) = self.target_of(claim.case, claim.submission).await? else {
+            return Ok(Default::default());
+        };
         let at =
             self.kernel.ledger.committed_at(&[claim.since]).await?.pop().flatten().unwrap_or(0)
                 / 1000;
@@ -96,7 +110,7 @@ impl ClearanceService {
     }
 
     /// Brings flags and decisions up to date. Returns whether that is complete.
-    async fn compare_again(&self, submissions: impl IntoIterator<Item = Uuid>) -> bool {
+    pub(super) async fn compare_again(&self, submissions: impl IntoIterator<Item = Uuid>) -> bool {
         let mut is_complete = true;
         for submission in Vec::from_iter(submissions) {
             let compare = async {
@@ -121,11 +135,15 @@ impl ClearanceService {
         is_complete
     }
 
-    /// What a claim names in its submission.
-    async fn target_of(&self, claim: Claim) -> Result<Option<ConcernedSubmission>, ServiceError> {
-        let previous = claim.submission.as_u128().checked_sub(1).map(Uuid::from_u128);
-        let next = self.kernel.ledger.legal().concerned(claim.case, previous, 1).await?.pop();
-        Ok(next.filter(|it| it.submission == claim.submission))
+    /// What a case lists of a submission.
+    pub(super) async fn target_of(
+        &self,
+        case: Uuid,
+        submission: Uuid,
+    ) -> Result<Option<ConcernedSubmission>, ServiceError> {
+        let previous = submission.as_u128().checked_sub(1).map(Uuid::from_u128);
+        let next = self.kernel.ledger.legal().concerned(case, previous, 1).await?.pop();
+        Ok(next.filter(|it| it.submission == submission))
     }
 
     /// Makes a submission's `disputed-content` flags match the claims on other submissions.
@@ -160,7 +178,8 @@ impl ClearanceService {
         contents: &Contents,
         texts: &[&Examined],
     ) -> Result<BTreeMap<Hash, Claim>, ServiceError> {
-        let mut disputed = BTreeMap::new();
+        let mut disputed =
+            Box::pin(self.copies_of_erased_claims(submission, contents, texts)).await?;
         let mut claims = self.kernel.ledger.scope().claims().await?;
         claims.retain(|it| it.submission != submission);
         if claims.is_empty() {
@@ -196,7 +215,9 @@ impl ClearanceService {
         claim: Claim,
         copy: &Contents,
     ) -> Result<Vec<Hash>, ServiceError> {
-        let Some(target) = self.target_of(claim).await? else { return Ok(Vec::new()) };
+        let Some(target) = self.target_of(claim.case, claim.submission).await? else {
+            return Ok(Vec::new());
+        };
         let mut files = match &target.files {
             Some(named) => named.clone(),
             None => {

@@ -5,6 +5,7 @@
 mod bans;
 mod claims;
 mod damaged;
+mod erased_claims;
 mod excluded;
 mod late;
 mod similar;

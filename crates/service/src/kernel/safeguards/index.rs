@@ -1,17 +1,23 @@
-//! What requests need to know from the safeguards journal, because a restore lost it from the ledger.
+//! What requests need to know from the safeguards journal, because a restore or an erasure took it from the ledger.
 //!
 //! Each lookup first reads the records that any node has appended since the last one. So the index is never stale, and a
 //! process parses each record only once.
 
-use std::collections::{BTreeSet, HashMap};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    sync::Arc,
+};
 
 use attestry_log::journal::Journal;
 use attestry_proof::{
     cose::{ContentType, Subject},
     hash::Hash,
     key::Thumbprint,
+    size::LeafIndex,
 };
+use attestry_store::clearance::duplicates::TextBan;
 use tokio::sync::{Mutex, MutexGuard};
+use uuid::Uuid;
 
 use super::record::{Banned, Safeguard};
 use crate::ServiceError;
@@ -27,6 +33,22 @@ pub(crate) struct JournalFacts {
     revocations: HashMap<Thumbprint, BTreeSet<Hash>>,
     /// By the fingerprint of each banned file.
     submitters: HashMap<Hash, Submitters>,
+    /// By case and submission, until the files are banned.
+    erased_claims: BTreeMap<(Uuid, Uuid), Arc<ErasedClaim>>,
+}
+
+/// What recognizes the content of a claim after another case has erased it.
+#[derive(Clone)]
+pub(crate) struct ErasedClaim {
+    pub case: Uuid,
+    pub submission: Uuid,
+    /// The position of the other case's order.
+    pub erasure: LeafIndex,
+    /// Keyed fingerprints of the files.
+    pub files: BTreeSet<Hash>,
+    pub texts: Vec<TextBan>,
+    /// The submissions that had a copy at the time of the erasure.
+    pub copies: BTreeSet<Uuid>,
 }
 
 /// The keys that submitted a banned file.
@@ -73,7 +95,9 @@ impl JournalFacts {
                     leaves.remove(&refused.leaf.0);
                 }
             }
-            Some(Safeguard::Banned(Banned { owner, claim, files, copy_owners, .. })) => {
+            Some(Safeguard::Banned(ban)) => {
+                self.note_erased_claim(&ban);
+                let Banned { owner, claim, files, copy_owners, .. } = ban;
                 for file in files {
                     let submitters = self.submitters.entry(file.0).or_default();
                     submitters.originals.extend(owner.map(|it| it.0));
@@ -87,6 +111,32 @@ impl JournalFacts {
             _ => {}
         }
         Ok(())
+    }
+
+    fn note_erased_claim(&mut self, ban: &Banned) {
+        let (case, submission) = (ban.case.0, ban.submission.0);
+        if ban.claim.is_none() {
+            self.erased_claims.remove(&(case, submission));
+        }
+        let Some(erasure) = ban.erasure.map(LeafIndex) else { return };
+        let known = self.erased_claims.entry((case, submission)).or_insert_with(|| {
+            let (files, texts, copies) = Default::default();
+            Arc::new(ErasedClaim { case, submission, erasure, files, texts, copies })
+        });
+        let known = Arc::make_mut(known);
+        known.files.extend(ban.files.iter().map(|file| file.0));
+        known.copies.extend(ban.copies.iter().map(|copy| copy.0));
+        for (file, marks) in &ban.texts {
+            let text = TextBan { fingerprint: file.0, submission, marks: marks.clone() };
+            if !known.texts.contains(&text) {
+                known.texts.push(text);
+            }
+        }
+    }
+
+    /// The claims whose content another case has erased, and that have banned nothing yet. Some may have failed.
+    pub(crate) fn erased_claims(&self) -> Vec<Arc<ErasedClaim>> {
+        self.erased_claims.values().cloned().collect()
     }
 
     /// Whether the journal has a revocation of this key, which a restore may have been unable to log again.
@@ -175,6 +225,7 @@ mod tests {
             texts: Vec::new(),
             copies: Vec::new(),
             copy_owners: Vec::new(),
+            erasure: None,
         })
     }
 

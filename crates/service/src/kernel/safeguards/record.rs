@@ -93,6 +93,9 @@ pub(crate) struct Banned {
     /// The keys that submitted the copies, which a restore may lose.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub copy_owners: Vec<KeyId>,
+    /// For a claim: the position of another case's order that erases the files before the claim has ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub erasure: Option<u64>,
 }
 
 /// The entry `order` erases files of a submission that recipients have. `files` are their digests, in base64, encrypted

@@ -9,7 +9,7 @@ use crate::{
     confidential::Answer,
     db,
     ledger::StoreError,
-    legal::scope::{Claim, Scope},
+    legal::scope::{Claim, OWN_GROUNDS, Scope},
     sql::{
         append::{placeholders, row_groups},
         ledger::SqlLedger,
@@ -17,14 +17,14 @@ use crate::{
     },
 };
 
-/// The service suspends work on these grounds by itself, and they say nothing about anyone else's copy.
+/// The same cases as [`crate::legal::CaseRecord::is_claim`].
 const CLAIMS: &str =
     "SELECT cases.id, cases.concerned, submissions.id, coalesce(locked_index, step_index)
     FROM submissions INDEXED BY submissions_quarantined
     CROSS JOIN case_submissions ON case_submissions.submission = submissions.id AND locked = 1
     CROSS JOIN cases ON cases.id = case_id
     WHERE quarantined > 0 AND erased_index IS NULL AND channel NOT IN ('withdrawal', 'retention')
-        AND ground NOT IN ('withdrawal', 'retention', 'misuse', 'restore')";
+        AND ground NOT IN (?, ?, ?, ?)";
 
 /// The list may have changed since the caller read it. The orders of a restore have no stored case.
 const SPARE: &str = "INSERT INTO spared_releases (case_id, submission, release)
@@ -47,7 +47,9 @@ impl Scope for SqlLedger {
             })
         };
         async move {
-            db::query_as(CLAIMS).fetch_all(&self.readers).await?.into_iter().map(claim).collect()
+            let query =
+                OWN_GROUNDS.into_iter().fold(db::query_as(CLAIMS), |query, it| query.bind(it));
+            query.fetch_all(&self.readers).await?.into_iter().map(claim).collect()
         }
         .boxed()
     }
