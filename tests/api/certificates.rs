@@ -26,9 +26,12 @@ pub async fn verified_text(server: &Server, pdf: &[u8]) -> String {
     let report = verify(server, &path).await;
     let printed = report.to_text(false);
     assert!(report.verified && printed.contains("not the pages"), "{printed}");
-    assert!(report.statements.iter().any(|it| it.kind == Some("erased")), "{printed}");
     let text = Command::new("pdftotext").arg(&path).arg("-").output().unwrap().stdout;
-    String::from_utf8(text).unwrap().split_whitespace().collect::<Vec<_>>().join(" ")
+    let text = String::from_utf8(text).unwrap().split_whitespace().collect::<Vec<_>>().join(" ");
+    // Another case's statements are withheld, so the public status proves its erasure.
+    let proof = if text.contains("another procedure") { "status" } else { "erased" };
+    assert!(report.statements.iter().any(|it| it.kind == Some(proof)), "{printed}");
+    text
 }
 
 fn find(bytes: &[u8], text: &str) -> Option<usize> {

@@ -140,6 +140,10 @@ pub struct Findings {
     pub evaluations: usize,
     /// How many judge models and experts they named as recipients.
     pub graders: usize,
+    /// How many recipients downloaded a copy in another submission of the same program.
+    pub recipients_of_copies: usize,
+    /// The submissions that another case or a withdrawal erased.
+    pub erased_elsewhere: BTreeSet<Uuid>,
     /// Whether a restore may have lost records of access.
     pub has_lost_records: bool,
     /// The submissions that stay in quarantine, if the case erased nothing.
@@ -251,12 +255,13 @@ impl Certificate {
         let confirmed = all.len() - BTreeSet::from_iter(open.map(|it| it.key)).len();
         let recipients = match all.len() {
             _ if found.is_unfinished => "Not determined until the erasure is complete".to_owned(),
-            0 => "No download in a release is on record".to_owned(),
+            0 => "No download of the listed submissions is on record".to_owned(),
             all => format!("{confirmed} of {all} confirmed deletion"),
         };
         let exposure = [
             (found.downloads, "download", " by staff"),
             (found.exports, "export", " in an audit pack"),
+            (found.recipients_of_copies, "recipient", " of a copy in another submission"),
             (found.trained_models.len(), "model", " trained on it"),
             (found.evaluations, "evaluation", ""),
             (found.graders, "grader", " (model or expert) named by recipients"),
@@ -321,6 +326,9 @@ impl Certificate {
                 _ if found.still_readable.contains(&erased.subject.0) => {
                     Cell::strong("Not destroyed: the content could still be read when this was issued")
                 }
+                ErasureScope::Everything if found.erased_elsewhere.contains(&erased.subject.0) => {
+                    Cell::text(WHOLE).and_faint("Erased under another procedure, whose records are withheld")
+                }
                 ErasureScope::Everything => Cell::text(WHOLE),
                 ErasureScope::Files(files) => {
                     let place =
@@ -377,6 +385,17 @@ impl Certificate {
 
     fn copies(&self, document: &mut Document, found: &Findings) {
         document.section("Recipients");
+        document.paragraph(
+            "This certificate covers the releases of the programs that had the listed submissions. It does not say \
+             whether any other program delivered the same content.",
+        );
+        if found.recipients_of_copies > 0 {
+            document.paragraph(&format!(
+                "*{} downloaded a copy of this content in a submission that this case does not list.* This case does not \
+                 ask them to delete that copy.",
+                counted(found.recipients_of_copies, "recipient")
+            ));
+        }
         if found.is_unfinished {
             document.paragraph("*The erasure is not complete.* Once it is, everyone who downloaded the content is asked to delete it, and a new certificate lists them.");
         }
@@ -384,7 +403,8 @@ impl Certificate {
             return;
         }
         if self.recipients.is_empty() {
-            return document.paragraph("No download of this content in a release is on record.");
+            return document
+                .paragraph("No download of the listed submissions in a release is on record.");
         }
         document.paragraph(
             "Unless a row says otherwise, each recipient is asked to delete their copies. A confirmation is their signed \

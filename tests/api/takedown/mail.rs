@@ -126,7 +126,7 @@ async fn whoever_sent_a_notice_is_told_what_becomes_of_it() {
     let pdf = server.get(&certificate).send().await.status(200).body;
     let text = crate::api::certificates::verified_text(server, &pdf).await;
     assert!(
-        text.contains("No download of this content in a release is on record")
+        text.contains("No download of the listed submissions in a release is on record")
             && text.contains("Claimant Zephyrine"),
         "{text}"
     );

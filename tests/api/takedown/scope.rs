@@ -30,7 +30,7 @@ async fn put_list(scene: &Scene, case: Uuid, lines: &[String]) -> Answer {
     call.header("content-type", "text/plain").by(&scene.first).send().await
 }
 
-async fn certificate(scene: &Scene, case: Uuid) -> String {
+pub async fn certificate(scene: &Scene, case: Uuid) -> String {
     let officer = sign_in(&scene.server, &scene.first).await;
     let pdf = officer
         .get(&scene.server, format!("/cases/{case}/erasure.pdf"))

@@ -27,7 +27,8 @@ use chrono::DateTime;
 use uuid::Uuid;
 
 use super::{
-    super::recipients::RECIPIENTS_MAX, findings::count_copies_taken, restored::is_repeated,
+    super::recipients::RECIPIENTS_MAX, exposure::Exposure, findings::count_copies_taken,
+    restored::is_repeated,
 };
 use crate::{
     ServiceError, boxed,
@@ -96,8 +97,7 @@ impl LegalService {
     #[boxed]
     pub async fn removed_by_link(&self, secret: &str) -> Result<Vec<Uuid>, ServiceError> {
         let record = self.linked(secret).await?;
-        let (_, erased) = self.kernel.ledger.legal().erasures_of(record.id).await?;
-        if erased == 0 || !is_remedied(&record) {
+        if !is_remedied(&record) || !self.certifies_erasure(&record).await? {
             return self.lasting_quarantine(&record).await;
         }
         let listed = Vec::from_iter(
@@ -115,6 +115,34 @@ impl LegalService {
             .filter(|it| !it.lifecycle().has_content() || it.lifecycle().is_quarantined())
             .map(|it| it.id)
             .collect())
+    }
+
+    /// Whether a case has a certificate of erasure: it has erased something, or it is upheld and its content is gone.
+    #[boxed]
+    pub async fn certifies_erasure(&self, record: &CaseRecord) -> Result<bool, ServiceError> {
+        if self.kernel.ledger.legal().erasures_of(record.id).await?.1 > 0 {
+            return Ok(true);
+        }
+        if !self.stands_upheld(record).await? || !self.lasting_quarantine(record).await?.is_empty()
+        {
+            return Ok(false);
+        }
+        let listed = self.concerned_by(record.id).await?;
+        let listed = Vec::from_iter(listed.iter().take(SUBMISSIONS_MAX).map(|it| it.submission));
+        let records = self.kernel.records_of(&listed).await?;
+        Ok(records.iter().any(|it| it.state() == attestry_policy::words::State::Erased))
+    }
+
+    /// Whether a case is upheld, unless a restore may have lost a later decision.
+    async fn stands_upheld(&self, record: &CaseRecord) -> Result<bool, ServiceError> {
+        let may_be_outdated = self.precedes_loss(record.step) && !is_remedied(record);
+        Ok(!may_be_outdated && self.clearance.is_upheld(record.id).await?)
+    }
+
+    /// As [`Self::certifies_erasure`], for whoever has the case link.
+    #[boxed]
+    pub async fn certifies_erasure_by_link(&self, secret: &str) -> Result<bool, ServiceError> {
+        self.certifies_erasure(&self.linked(secret).await?).await
     }
 
     /// The submissions that a case keeps in quarantine as its remedy, and that are in fact out of use.
@@ -144,6 +172,35 @@ impl LegalService {
         signed: &mut HashMap<Hash, bool>,
         findings: &mut Findings,
     ) -> Result<(), ServiceError> {
+        signed.extend(self.decisive_steps(case).await?.into_iter().flatten());
+        for submission in &findings.quarantined {
+            self.add_status(*submission, proof).await?;
+        }
+        let mut targets = self.concerned_by(case).await?;
+        targets.retain(|it| findings.quarantined.contains(&it.submission));
+        findings.quarantined_files =
+            targets.iter().filter_map(|it| Some((it.submission, it.files.clone()?))).collect();
+        let exposure = self.add_leftovers(case, &targets, findings).await?;
+        findings.downloads = exposure.count(Activity::Downloaded);
+        findings.exports = exposure.count(Activity::Exported);
+        Ok(())
+    }
+
+    /// Adds a submission's latest public status.
+    async fn add_status(&self, submission: Uuid, proof: &mut Proof) -> Result<(), ServiceError> {
+        Box::pin(self.publish_status(submission)).await?;
+        let entries = self.kernel.all_entries_about(submission).await?;
+        if let Some(status) =
+            entries.iter().rfind(|it| it.content_type == ContentType::Status.as_str())
+        {
+            let digest = SignedStatement::parse_entry(&status.entry)?.payload_digest();
+            proof.insert(status.index, Some(self.kernel.public_payload(digest).await?));
+        }
+        Ok(())
+    }
+
+    /// The leaf hashes of a case's latest steps that upheld it and that began notifying recipients.
+    async fn decisive_steps(&self, case: Uuid) -> Result<[Option<(Hash, bool)>; 2], ServiceError> {
         let (mut decision, mut remedy) = (None, None);
         self.kernel
             .visit_payloads(case, |entry, payload, _| {
@@ -157,26 +214,7 @@ impl LegalService {
                 }
             })
             .await?;
-        signed.extend(remedy);
-        signed.extend(decision);
-        for submission in &findings.quarantined {
-            Box::pin(self.publish_status(*submission)).await?;
-            let entries = self.kernel.all_entries_about(*submission).await?;
-            if let Some(status) =
-                entries.iter().rfind(|it| it.content_type == ContentType::Status.as_str())
-            {
-                let digest = SignedStatement::parse_entry(&status.entry)?.payload_digest();
-                proof.insert(status.index, Some(self.kernel.public_payload(digest).await?));
-            }
-        }
-        let mut targets = self.concerned_by(case).await?;
-        targets.retain(|it| findings.quarantined.contains(&it.submission));
-        findings.quarantined_files =
-            targets.iter().filter_map(|it| Some((it.submission, it.files.clone()?))).collect();
-        let exposure = Box::pin(self.exposure(case, &targets)).await?;
-        findings.downloads = exposure.count(Activity::Downloaded);
-        findings.exports = exposure.count(Activity::Exported);
-        self.add_leftovers(case, &targets, findings).await
+        Ok([decision, remedy])
     }
 
     pub(super) async fn certificate(
@@ -193,8 +231,9 @@ impl LegalService {
         }
         let has_more_quarantined = quarantined.len() > SUBMISSIONS_MAX;
         quarantined.truncate(SUBMISSIONS_MAX);
+        let is_upheld = self.stands_upheld(record).await?;
         let submissions: Vec<Uuid> = match only {
-            _ if erased_in_case == 0 => Vec::new(),
+            _ if erased_in_case == 0 && !(is_upheld && quarantined.is_empty()) => Vec::new(),
             Some(submission) => vec![submission],
             None => self.concerned_by(case).await?.iter().map(|it| it.submission).collect(),
         };
@@ -202,7 +241,7 @@ impl LegalService {
         let (mut erasures, mut not_erased, mut findings) = (Vec::new(), 0, Findings::default());
         for submission in submissions.iter().take(SUBMISSIONS_MAX) {
             let found = self
-                .erasures_in(case, *submission, (&mut proof, &mut signed), &mut findings)
+                .erasures_in(case, *submission, is_upheld, (&mut proof, &mut signed), &mut findings)
                 .await?;
             not_erased += usize::from(found.is_empty());
             erasures.extend(found);
@@ -215,8 +254,13 @@ impl LegalService {
         if erasures.is_empty() {
             Box::pin(self.add_quarantine(case, &mut proof, &mut signed, &mut findings)).await?;
         }
+        if erased_in_case == 0 || !findings.erased_elsewhere.is_empty() {
+            let [decision, _] = self.decisive_steps(case).await?;
+            signed.extend(decision);
+        }
         findings.operator.clone_from(&self.kernel.operator.lock());
-        findings.decision = decision_in(&self.kernel.ledger.legal().case_history(case).await?)?;
+        let history = self.kernel.ledger.legal().case_history(case).await?;
+        findings.decision = decision_in(&history, is_upheld)?;
         if only.is_none() {
             findings.claimant = self.notice_line(record, "claimant").await?;
             findings.organization = self.notice_line(record, "employer").await?;
@@ -226,19 +270,28 @@ impl LegalService {
             Some(_) => Vec::new(),
         };
         for (draft, vault_id, _) in drafts.iter().take(SUBMISSIONS_MAX) {
-            let found =
-                self.erasures_in(case, *vault_id, (&mut proof, &mut signed), &mut findings).await?;
+            let found = self
+                .erasures_in(case, *vault_id, false, (&mut proof, &mut signed), &mut findings)
+                .await?;
             erasures.extend(found.into_iter().map(|it| Erasure { draft: Some(*draft), ..it }));
         }
         // A reopened case may no longer list what it erased before.
-        let is_partial = only.is_none() && (erasures.len() as u64) < erased_in_case;
+        let own = erasures.len() - findings.erased_elsewhere.len();
+        let is_partial = only.is_none() && (own as u64) < erased_in_case;
         let approvals = self.approvals_among(case, &signed).await?;
         proof.extend(approvals.iter().map(|approval| (LeafIndex(approval.index), None)));
-        let (recipients, has_more) = self.recipients_certified(case, only, &mut findings).await?;
+        let (mut recipients, has_more) =
+            self.recipients_certified(case, only, &mut findings).await?;
         proof.extend(recipients.iter().filter_map(|it| Some((LeafIndex(it.index?), None))));
         let (proof, checkpoint) = self.prove(proof).await?;
         if !erasures.is_empty() {
-            Box::pin(self.check_erasures(case, &erasures, &mut findings)).await?;
+            let exposure = Box::pin(self.check_erasures(case, &erasures, &mut findings)).await?;
+            // The other procedure asked the recipients, and this case may never do so.
+            let has_asked = history.iter().any(|(state, _)| *state == CaseState::Propagating);
+            if erased_in_case == 0 && !has_asked {
+                recipients = self.recipients_on_record(&exposure).await?;
+                findings.not_asked.clear();
+            }
         }
         let erased = erasures.iter().map(|it| it.erased.subject.0);
         let originals =
@@ -264,12 +317,13 @@ impl LegalService {
         Ok((certificate, findings))
     }
 
-    /// What a case erased of one submission. `signed` gets the leaf hashes that the orders rest on, each with
-    /// whether it is the decision.
+    /// What a case erased of one submission; for an upheld case, also another procedure's erasure of all of it. `signed` gets
+    /// the leaf hashes that the orders rest on, each with whether it is the decision.
     async fn erasures_in(
         &self,
         case: Uuid,
         submission: Uuid,
+        is_upheld: bool,
         (proof, signed): (&mut Proof, &mut HashMap<Hash, bool>),
         findings: &mut Findings,
     ) -> Result<Vec<Erasure>, ServiceError> {
@@ -278,7 +332,9 @@ impl LegalService {
         self.kernel
             .visit_payloads(submission, |entry, payload, bytes| match payload {
                 Payload::ErasureOrdered(order)
-                    if order.body().case.0 == case || is_repeated(order.body()) =>
+                    if order.body().case.0 == case
+                        || is_repeated(order.body())
+                        || (is_upheld && order.body().scope == ErasureScope::Everything) =>
                 {
                     is_closed |=
                         super::findings::order_ends_access(submission, &order.body().scope);
@@ -289,7 +345,12 @@ impl LegalService {
                     let Some((at, text, order)) = orders.remove(&erased.order.0) else {
                         return;
                     };
-                    let entries = [(at, Some(text)), (entry.index, Some(bytes))];
+                    let mut entries = [(at, Some(text)), (entry.index, Some(bytes))];
+                    if order.case.0 != case && !is_repeated(&order) {
+                        // Both payloads name the other case.
+                        entries = [(at, None), (entry.index, None)];
+                        findings.erased_elsewhere.insert(submission);
+                    }
                     signed.extend([(order.decision.0, true), (order.approval.0, false)]);
                     let (scope, index) = (order.scope, entry.index.0);
                     found.push((
@@ -323,6 +384,9 @@ impl LegalService {
                 proof.extend(entries);
                 erasures.push(erasure);
             }
+        }
+        if findings.erased_elsewhere.contains(&submission) {
+            self.add_status(submission, proof).await?;
         }
         count_copies_taken(findings, &erasures, &opened);
         Ok(erasures)
@@ -393,6 +457,25 @@ impl LegalService {
         Ok((recipients, has_more))
     }
 
+    /// The recipients as the log shows them, for a case that has sent no deletion requests of its own.
+    async fn recipients_on_record(
+        &self,
+        exposure: &Exposure,
+    ) -> Result<Vec<Recipient>, ServiceError> {
+        let mut recipients = Vec::new();
+        for (key, release, has_deleted) in Vec::from_iter(exposure.recipients()) {
+            recipients.push(Recipient {
+                name: self.recipient_name(key).await?,
+                key,
+                release,
+                answer: if has_deleted { Answer::Confirmed } else { Answer::Outstanding },
+                since: time(self.kernel.now())?,
+                index: None,
+            });
+        }
+        Ok(recipients)
+    }
+
     /// A recipient who is also a contractor is not named: they may have submitted the content.
     pub(super) async fn recipient_name(
         &self,
@@ -435,14 +518,14 @@ const fn is_remedied(record: &CaseRecord) -> bool {
     matches!(record.state, CaseState::Propagating | CaseState::Closed)
 }
 
-/// The decision that the latest remedy rests on, with its time.
+/// The decision in force if it upholds the case, or else the one that the latest remedy rests on, with its time.
 fn decision_in(
     history: &[(CaseState, i64)],
+    is_upheld: bool,
 ) -> Result<Option<(CaseState, Timestamp)>, ServiceError> {
-    let before_remedy = history
-        .iter()
-        .rev()
-        .skip_while(|(state, _)| !matches!(state, CaseState::Remediating | CaseState::Propagating));
+    let before_remedy = history.iter().rev().skip_while(|(state, _)| {
+        !is_upheld && !matches!(state, CaseState::Remediating | CaseState::Propagating)
+    });
     let mut decisions = before_remedy
         .filter(|(state, _)| matches!(state, CaseState::Upheld | CaseState::PartlyUpheld));
     decisions.next().map(|(state, at)| Ok((*state, time(*at)?))).transpose()

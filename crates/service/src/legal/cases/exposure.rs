@@ -6,13 +6,16 @@ use attestry_api::{
     legal::matters::{Activity, Deletion, ExposureRow},
     releases::uses::{names_grader, run_of},
 };
+use attestry_export::erasure::Findings;
 use attestry_proof::{
+    hash::Hash,
     key::Thumbprint,
     payload::{
         Payload,
         access::{Access, AccessAct, AccessObject},
         consumer::{Removed, RunKind},
         erasure::ErasureScope,
+        flags::Flag,
     },
     size::LeafIndex,
 };
@@ -26,6 +29,7 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
+use super::deliveries::Run;
 use crate::{
     ServiceError, boxed,
     kernel::access::is_export_of_records,
@@ -39,6 +43,8 @@ struct RowKey {
     activity: Activity,
     party: Party,
     release: Option<String>,
+    /// Whether the release had the content in a submission that the case does not list.
+    is_copy: bool,
     model: Option<String>,
     run: Option<String>,
 }
@@ -81,7 +87,12 @@ pub(super) struct Exposure {
 
 impl RowKey {
     const fn new(activity: Activity, party: Party) -> Self {
-        Self { activity, party, release: None, model: None, run: None }
+        Self { activity, party, release: None, is_copy: false, model: None, run: None }
+    }
+
+    fn release_name(&self) -> Option<String> {
+        let suffix = if self.is_copy { " (a copy in another submission)" } else { "" };
+        self.release.as_ref().map(|name| format!("{name}{suffix}"))
     }
 }
 
@@ -95,6 +106,31 @@ impl Exposure {
         contacts.count += 1;
         contacts.period =
             Some(contacts.period.map_or((at, at), |(first, last)| (first.min(at), last.max(at))));
+    }
+
+    /// Adds what a certificate says about runs, and about the recipients of copies.
+    pub fn add_to(&self, found: &mut Findings) {
+        let rows = |activity| self.rows.keys().filter(move |key| key.activity == activity);
+        let models =
+            rows(Activity::Trained).filter_map(|key| key.model.clone().zip(key.release_name()));
+        found.trained_models.extend(BTreeSet::from_iter(models));
+        let runs = rows(Activity::Evaluated)
+            .map(|key| (&key.party, &key.release, &key.model, key.run.as_deref().map(run_of)));
+        found.evaluations = BTreeSet::from_iter(runs).len();
+        found.graders = BTreeSet::from_iter(rows(Activity::Graded).map(|key| &key.party)).len();
+        let of_copies = rows(Activity::Received).filter(|key| key.is_copy);
+        found.recipients_of_copies = BTreeSet::from_iter(of_copies.map(|key| &key.party)).len();
+    }
+
+    /// Who received the listed submissions: the key, the release, and whether they confirmed deletion.
+    pub fn recipients(&self) -> impl Iterator<Item = (Thumbprint, String, bool)> {
+        self.rows.iter().filter_map(|(key, contacts)| match key.party {
+            Party::Member(lab) if key.activity == Activity::Received && !key.is_copy => {
+                let has_deleted = contacts.deletion == Some(Deletion::Confirmed);
+                Some((lab, key.release.clone()?, has_deleted))
+            }
+            _ => None,
+        })
     }
 
     /// How many log entries record an activity.
@@ -134,9 +170,65 @@ impl LegalService {
         let requests = self.kernel.ledger.recipients().of_case(case, u32::MAX).await?;
         releases.extend(requests.iter().map(|it| (it.release.id, it.release.clone())));
         for release in releases.values() {
-            self.add_recipients(case, release, &requests, &mut exposure).await?;
+            let store = self.kernel.ledger.recipients();
+            let mut members = store.concerned_in(case, release.id, u32::MAX).await?;
+            members.retain(|id| {
+                exposure.spared.get(id).is_some_and(|spared| !spared.contains(&release.id))
+            });
+            self.add_recipients(release, &members, Some(&requests), &mut exposure).await?;
+        }
+        if self.kernel.case_record(case).await?.is_claim() {
+            Box::pin(self.add_copies(case, concerned, &mut exposure)).await?;
         }
         Ok(exposure)
+    }
+
+    /// Adds the releases that delivered the same content in other submissions of the same program.
+    async fn add_copies(
+        &self,
+        case: Uuid,
+        concerned: &[ConcernedSubmission],
+        exposure: &mut Exposure,
+    ) -> Result<(), ServiceError> {
+        let mut copies: BTreeMap<Uuid, Vec<Hash>> = BTreeMap::new();
+        let flagged = attestry_store::sets::try_in_sets(
+            concerned.iter().map(|it| self.intake.flagged_for(it.submission)),
+        )
+        .await?;
+        for (target, flagged) in concerned.iter().zip(flagged) {
+            // A duplicate may share only files that the case does not list.
+            for file in
+                flagged.iter().filter(|it| it.flag != Flag::Duplicate || target.files.is_none())
+            {
+                copies.entry(file.submission).or_default().push(file.sha256);
+            }
+        }
+        if copies.is_empty() {
+            return Ok(());
+        }
+        let listed = Vec::from_iter(self.concerned_by(case).await?.iter().map(|it| it.submission));
+        for id in &listed {
+            copies.remove(id);
+        }
+        let programs = BTreeSet::from_iter(
+            self.kernel.records_of(&listed).await?.into_iter().map(|it| it.program),
+        );
+        let mut releases: BTreeMap<Uuid, (ReleaseRecord, Vec<Uuid>)> = BTreeMap::new();
+        for (submission, files) in copies {
+            let spared = self
+                .releases_without(&ConcernedSubmission { submission, files: Some(files) })
+                .await?;
+            exposure.clearances.insert(submission, self.statuses_of(submission).await?);
+            for release in self.kernel.ledger.uses().releases_with(submission, u32::MAX).await? {
+                if programs.contains(&release.program) && !spared.contains(&release.id) {
+                    releases.entry(release.id).or_insert((release, Vec::new())).1.push(submission);
+                }
+            }
+        }
+        for (release, members) in releases.values() {
+            self.add_recipients(release, members, None, exposure).await?;
+        }
+        Ok(())
     }
 
     pub(super) async fn exposure_rows(
@@ -145,7 +237,8 @@ impl LegalService {
     ) -> Result<Vec<ExposureRow>, ServiceError> {
         let mut rows = Vec::new();
         for (key, contacts) in &exposure.rows {
-            let RowKey { activity, party, release, model, run } = key.clone();
+            let RowKey { activity, party, model, run, .. } = key.clone();
+            let release = key.release_name();
             let (who, roles) = match party {
                 Party::Provider(name) => (name, Vec::new()),
                 Party::Grader(name, key) => (
@@ -193,7 +286,7 @@ impl LegalService {
     }
 
     async fn member(&self, key: Thumbprint) -> Result<Party, ServiceError> {
-        Ok(Party::Member(self.identity.latest_key(key).await?.key.thumbprint()))
+        Ok(Party::Member(self.newest_key(key).await?))
     }
 
     /// Adds the accesses up to the erasure, and the second reader.
@@ -266,25 +359,25 @@ impl LegalService {
         Ok(())
     }
 
-    /// Adds the downloads, uses and deletions of one release.
+    /// Adds the downloads, uses and deletions of these members of a release. `requests` are the case's deletion requests, or
+    /// `None` if the members are copies outside the case.
     async fn add_recipients(
         &self,
-        case: Uuid,
         release: &ReleaseRecord,
-        requests: &[RecipientRecord],
+        members: &[Uuid],
+        requests: Option<&[RecipientRecord]>,
         exposure: &mut Exposure,
     ) -> Result<(), ServiceError> {
-        let store = self.kernel.ledger.recipients();
-        let mut members = store.concerned_in(case, release.id, u32::MAX).await?;
-        members.retain(|id| {
-            exposure.spared.get(id).is_some_and(|spared| !spared.contains(&release.id))
-        });
         let Some(first) = members.first().copied() else { return Ok(()) };
+        let store = self.kernel.ledger.recipients();
+        let (is_copy, requests) = (requests.is_none(), requests.unwrap_or_default());
+        let deliveries = self.deliveries(release).await?;
         let those = |test: &dyn Fn(Uuid) -> bool| {
             Vec::from_iter(members.iter().copied().filter(|id| test(*id)))
         };
         let row = |activity, party| RowKey {
             release: Some(format!("{} {}", release.program, release.version)),
+            is_copy,
             ..RowKey::new(activity, party)
         };
         let mut entries = Vec::new();
@@ -295,11 +388,13 @@ impl LegalService {
             .await?;
         let (mut on_record, mut deleted) = (BTreeSet::new(), BTreeMap::new());
         for (index, issuer, payload, bytes) in entries {
-            let statement = |is_for_claimant| RecipientStatement {
+            // One statement can cover both a listed submission and a copy.
+            let is_new = !is_copy || exposure.statements.iter().all(|it| it.index != index);
+            let statement = |is_for_claimant: bool| RecipientStatement {
                 index,
                 kind: payload.kind().as_str(),
                 payload: bytes,
-                is_for_claimant,
+                is_for_claimant: is_for_claimant && !is_copy,
             };
             match &payload {
                 Payload::Access(access) => {
@@ -320,8 +415,10 @@ impl LegalService {
                     exposure.add(row(activity, party), had, access.accessed_at.unix_seconds());
                 }
                 Payload::Use(report) => {
-                    let (report, named) = (report.body(), report.body().members.named());
-                    let used = those(&|id| named.is_empty() || named.iter().any(|it| it.0 == id));
+                    let report = report.body();
+                    let run = Run { lab: self.newest_key(issuer).await?, index, report };
+                    let used =
+                        those(&|id| deliveries.may_have_used(run, id, &exposure.clearances[&id]));
                     let activity = if report.kind == RunKind::Training {
                         Activity::Trained
                     } else {
@@ -332,7 +429,10 @@ impl LegalService {
                     let key = match names_grader(report.kind.as_str(), run, model) {
                         true => RowKey {
                             run: Some(run_of(run).to_owned()),
-                            ..row(Activity::Graded, Party::Grader(model.to_owned(), issuer))
+                            ..row(
+                                Activity::Graded,
+                                Party::Grader(model.to_owned(), self.newest_key(issuer).await?),
+                            )
                         },
                         false => RowKey {
                             model: Some(model.to_owned()),
@@ -340,7 +440,9 @@ impl LegalService {
                             ..row(activity, party)
                         },
                     };
-                    exposure.statements.extend((!used.is_empty()).then(|| statement(false)));
+                    exposure
+                        .statements
+                        .extend((is_new && !used.is_empty()).then(|| statement(false)));
                     exposure.add(key, used, report.used_at.unix_seconds());
                 }
                 Payload::PurgeConfirmed(report) => {
@@ -352,7 +454,7 @@ impl LegalService {
                         .clauses()
                         .is_some_and(|(_, answers)| answers.iter().any(|it| it.text.is_some()));
                     exposure.statements.extend(
-                        (!covered.is_empty()).then(|| {
+                        (is_new && !covered.is_empty()).then(|| {
                             statement(is_all && !has_text && covered.len() == named.len())
                         }),
                     );
@@ -372,7 +474,7 @@ impl LegalService {
             let key = row(Activity::Received, party.clone());
             // A restore keeps the fact of a download whose entry it loses.
             if !on_record.contains(&party) {
-                exposure.rows.entry(key.clone()).or_default().submissions.extend(&members);
+                exposure.rows.entry(key.clone()).or_default().submissions.extend(members);
             }
             let Some(contacts) = exposure.rows.get_mut(&key) else { continue };
             let is_deleted = contacts

@@ -1,27 +1,22 @@
 //! Looks at the outcome of an erasure before the service asserts it: in a statement, by closing a case, or in a certificate.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet, btree_map::Entry};
+use std::collections::{BTreeSet, HashSet};
 
-use attestry_api::releases::uses::run_of;
 use attestry_export::erasure::{Erasure, Findings};
 use attestry_proof::{
     hash::Hash,
     payload::{
         access::{AccessAct, AccessObject},
-        consumer::RunKind,
         erasure::ErasureScope,
         flags::Flag,
     },
-    size::LeafIndex,
 };
-use attestry_store::{
-    legal::{CaseRecord, ConcernedSubmission},
-    releases::uses::UsesOf,
-};
+use attestry_store::legal::{CaseRecord, ConcernedSubmission};
 use attestry_worker::Lane;
 use tokio::time::{Duration, Instant, timeout_at};
 use uuid::Uuid;
 
+use super::exposure::Exposure;
 use crate::{
     ServiceError,
     intake::{
@@ -36,9 +31,6 @@ use crate::{
 
 /// How long portal drafts are read for one certificate.
 const DRAFTS_WITHIN: Duration = Duration::from_secs(15);
-
-/// Reported uses that are read at once.
-const USES_PAGE: u32 = 200;
 
 /// An access to a submission, with its position in the log.
 pub(super) type Opened = (u64, AccessAct, AccessObject);
@@ -117,13 +109,13 @@ impl LegalService {
         Ok(true)
     }
 
-    /// Checks the erasures of a certificate, and adds what is left of their content.
+    /// Checks the erasures of a certificate, adds what is left of their content, and returns its exposure.
     pub(super) async fn check_erasures(
         &self,
         case: Uuid,
         erasures: &[Erasure],
         found: &mut Findings,
-    ) -> Result<(), ServiceError> {
+    ) -> Result<Exposure, ServiceError> {
         let targets: Vec<ConcernedSubmission> = erasures.iter().map(target_of).collect();
         found.still_readable.extend(self.still_readable(&Vec::from_iter(&targets)).await?);
 
@@ -227,9 +219,14 @@ impl LegalService {
         case: Uuid,
         targets: &[ConcernedSubmission],
         found: &mut Findings,
-    ) -> Result<(), ServiceError> {
+    ) -> Result<Exposure, ServiceError> {
         found.has_lost_records = self.may_have_lost_records(targets).await?;
-        self.add_uses(case, targets, found).await
+        let ids: HashSet<Uuid> = targets.iter().map(|it| it.submission).collect();
+        let mut listed = self.concerned_by(case).await?;
+        listed.retain(|it| ids.contains(&it.submission));
+        let exposure = Box::pin(self.exposure(case, &listed)).await?;
+        exposure.add_to(found);
+        Ok(exposure)
     }
 
     /// Whether a restore lost entries after one of these submissions was made.
@@ -240,64 +237,5 @@ impl LegalService {
         let Some(restored) = self.last_loss() else { return Ok(false) };
         let ids = Vec::from_iter(targets.iter().map(|it| it.submission));
         Ok(self.kernel.records_of(&ids).await?.iter().any(|it| it.opened < restored))
-    }
-
-    /// Adds the runs that used these submissions, in a release that had what the case erased.
-    async fn add_uses(
-        &self,
-        case: Uuid,
-        targets: &[ConcernedSubmission],
-        found: &mut Findings,
-    ) -> Result<(), ServiceError> {
-        let submissions: HashSet<Uuid> = targets.iter().map(|it| it.submission).collect();
-        let (mut affected, mut models) = (BTreeMap::new(), BTreeSet::new());
-        let (mut evaluations, mut graders) = (BTreeSet::new(), BTreeSet::new());
-        let mut before = LeafIndex(u64::MAX);
-        loop {
-            let page =
-                self.kernel.ledger.uses().uses(UsesOf::Case(case), None, before, USES_PAGE).await?;
-            let Some(last) = page.last() else { break };
-            before = last.index;
-            for run in self.releases.tell_uses(page).await? {
-                let release = &run.release;
-                let members: &Vec<Uuid> = match affected.entry(release.id) {
-                    Entry::Occupied(known) => known.into_mut(),
-                    Entry::Vacant(new) => new.insert(
-                        self.kernel
-                            .ledger
-                            .recipients()
-                            .concerned_in(case, release.id, u32::MAX)
-                            .await?,
-                    ),
-                };
-                let named = run.said.members.named();
-                let was_used = |id: &Uuid| named.is_empty() || named.iter().any(|it| it.0 == *id);
-                if !members.iter().any(|id| submissions.contains(id) && was_used(id)) {
-                    continue;
-                }
-                match run.said.kind {
-                    RunKind::Training => {
-                        models.insert((
-                            run.said.model.to_string(),
-                            format!("{} {}", release.program, release.version),
-                        ));
-                    }
-                    RunKind::Evaluation if run.names_grader() => {
-                        graders.insert((run.by, run.said.model.to_string()));
-                    }
-                    RunKind::Evaluation => {
-                        evaluations.insert((
-                            run.by,
-                            release.id,
-                            run_of(run.said.run.as_str()).to_owned(),
-                            run.said.model.to_string(),
-                        ));
-                    }
-                }
-            }
-        }
-        found.trained_models.extend(models);
-        (found.evaluations, found.graders) = (evaluations.len(), graders.len());
-        Ok(())
     }
 }

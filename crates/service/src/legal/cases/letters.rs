@@ -96,8 +96,7 @@ impl LegalService {
 
     /// Tells the claimant of the erasure. The text is built in, so that older policy folders send it too.
     async fn letter_of_erasure(&self, record: &CaseRecord) -> Result<Option<Effect>, ServiceError> {
-        let (_, erased) = self.kernel.ledger.legal().erasures_of(record.id).await?;
-        if erased == 0 || self.kernel.policies().letters().is_none() {
+        if !self.certifies_erasure(record).await? || self.kernel.policies().letters().is_none() {
             return Ok(None);
         }
         let Some(addressee) = self.claimant(record).await? else { return Ok(None) };

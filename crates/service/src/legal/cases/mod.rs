@@ -11,6 +11,7 @@ mod claimant;
 mod counter;
 #[doc(hidden)]
 pub mod deletions;
+mod deliveries;
 mod documents;
 mod exposure;
 mod extend;
@@ -28,6 +29,7 @@ mod misuse;
 mod next;
 pub mod notice;
 mod open;
+mod other_claims;
 mod progress;
 mod related;
 mod reminders;

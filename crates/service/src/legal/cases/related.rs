@@ -238,8 +238,16 @@ impl LegalService {
         before: LeafIndex,
     ) -> Result<Vec<UseTold>, ServiceError> {
         self.case_for(caller, case).await?;
-        let found =
-            self.kernel.ledger.uses().uses(UsesOf::Case(case), None, before, USES_MAX).await?;
-        self.releases.tell_uses(found).await
+        let (mut runs, mut before) = (Vec::new(), before);
+        while runs.len() < USES_MAX as usize {
+            let page =
+                self.kernel.ledger.uses().uses(UsesOf::Case(case), None, before, USES_MAX).await?;
+            let Some(last) = page.last() else { break };
+            before = last.index;
+            let page = self.releases.tell_uses(page).await?;
+            runs.extend(Box::pin(self.runs_on_content(case, page)).await?);
+        }
+        runs.truncate(USES_MAX as usize);
+        Ok(runs)
     }
 }

@@ -123,7 +123,8 @@ pub(crate) async fn follow(
     let case = app.service.legal.case_by_link(&secret).await?;
     let nothing = Typed::default();
     let removed = app.service.legal.removed_by_link(&secret).await?;
-    let page = CasePage { removed, ..page(&f, &secret, case, &nothing, None) };
+    let has_erased = app.service.legal.certifies_erasure_by_link(&secret).await?;
+    let page = CasePage { removed, has_erased, ..page(&f, &secret, case, &nothing, None) };
     Ok(f.show_as(StatusCode::OK, Kept::No, &page))
 }
 

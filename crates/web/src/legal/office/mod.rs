@@ -499,7 +499,7 @@ async fn show_matter(
         after: told.record.step_leaf.to_hex(),
         history: history.map(|(state, at)| (state.as_str(), f.time(*at))).collect(),
         has_address: enter::has_address(&told),
-        has_erased: told.erasures.1 > 0,
+        has_erased: app.service.legal.certifies_erasure(&told.record).await?,
         may_be_outdated: app.service.legal.precedes_loss(told.record.step),
         came: Came::of(app, key, &told).await?,
         said: said(f, &told, officers, &titles),
