@@ -66,7 +66,7 @@ async fn clause_texts_say_which_is_the_newest() {
     for (info, text) in listed.iter().zip(policies.clauses().texts()) {
         assert_eq!((&info["set"], &info["version"]), (&json!(text.set()), &json!(text.version())));
         let newest = match text.set() {
-            "own-work" | "key-approval" => "3.0",
+            "own-work" | "key-approval" | "case-approval" => "3.0",
             _ => "2.0",
         } == text.version();
         assert_eq!((&info["newest"], &info["sign_again"]), (&json!(newest), &json!([])));

@@ -428,15 +428,21 @@ async fn only_a_pack_for_legal_has_a_held_draft_whose_erasure_is_ordered() {
     let (draft, matter) =
         (portal.prepare_with("copy", "owner@example.org", MEMO.into()).await, matter_id());
     server.send(&hold(server, first, matter, hold_on(&[draft])), first).await.status(201);
-    let export = |reader| {
-        let request = json!({ "of": { "hold": matter }, "reader": reader, "natives": true });
+    let export = |of: &Value, reader| {
+        let request = json!({ "of": of, "reader": reader, "natives": true });
         server.post("/api/v1/packs?purpose=legal").json(&request).by(first).send()
     };
-    export("auditor").await.status(200);
+    let held = json!({ "hold": matter });
+    let person = json!({ "person": scene.owner.thumbprint().to_string() });
+    let has_draft = async |of, reader| {
+        let files = crate::api::matters::unzipped(&export(of, reader).await.status(200).body);
+        files.keys().any(|path| path.starts_with("drafts/"))
+    };
+    assert!(!has_draft(&held, "auditor").await && has_draft(&person, "contractor").await);
     scene.objected_to(&lines(&[work.id])).await;
     server.service.follow_cases().await.unwrap();
-    export("auditor").await.status(400);
-    export("legal").await.status(200);
+    export(&person, "contractor").await.status(400);
+    assert!(!has_draft(&held, "auditor").await && has_draft(&held, "legal").await);
 }
 
 /// If the database answers without delay, one poll can take the erasure past the point of no return before the hold is sent.
