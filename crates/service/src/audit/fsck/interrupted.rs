@@ -3,15 +3,11 @@
 
 use std::collections::HashSet;
 
-use attestry_store::{
-    audit::{Place, RawFile},
-    ledger::StoreError,
-};
+use attestry_store::{audit::Place, ledger::StoreError};
 use attestry_vault::KeysError;
 use uuid::Uuid;
 
 use super::{Check, ROWS_PER_PAGE};
-use crate::kernel::own_ids::is_own_id;
 
 const REMARK: &str = "its deletion has begun and is not complete; a running service finishes it";
 
@@ -20,7 +16,8 @@ const REMARK: &str = "its deletion has begun and is not complete; a running serv
 pub(super) struct Erasures {
     /// An order for all of it is in the journal, and not yet carried out.
     whole: HashSet<Uuid>,
-
+    /// The same for single files.
+    of_files: HashSet<Uuid>,
     /// The log says that all of it is erased.
     finished: HashSet<Uuid>,
     noted: HashSet<Uuid>,
@@ -33,9 +30,13 @@ impl Check<'_> {
             let page = self.subject.ledger.erasures(after, ROWS_PER_PAGE).await?;
             let Some(last) = page.last() else { return Ok(()) };
             after = last.ordered;
-            for row in page.iter().filter(|row| row.journalled && row.files.is_none()) {
-                let Erasures { whole, finished, .. } = &mut self.erasures;
-                let set = if row.erased.is_some() { finished } else { whole };
+            for row in page.iter().filter(|row| row.journalled) {
+                let set = match (&row.files, row.erased) {
+                    (None, None) => &mut self.erasures.whole,
+                    (Some(_), None) => &mut self.erasures.of_files,
+                    (None, Some(_)) => &mut self.erasures.finished,
+                    (Some(_), Some(_)) => continue,
+                };
                 set.extend(Uuid::from_slice(&row.submission));
             }
         }
@@ -47,23 +48,10 @@ impl Check<'_> {
         self.note_if(is_destroyed && self.erasures.whole.contains(&submission), submission)
     }
 
-    /// Whether an interrupted deletion explains why this file has no key.
-    pub(super) async fn is_deleting_file(&mut self, row: &RawFile) -> Result<bool, StoreError> {
-        let (Ok(id), Some(vault)) = (Uuid::from_slice(&row.subject), self.subject.vault) else {
-            return Ok(false);
-        };
-        let place = Place::pair("files", &row.subject, &row.sha256);
-        // Nothing records that a portal's replaced file or an unused upload to a case is being deleted. The files that a
-        // case's statements name are checked with those statements.
-        if is_own_id(id) {
-            self.findings
-                .note(place, "it has no key: its deletion was interrupted, or the key is lost");
-            return Ok(true);
-        }
-        let ordered = Vec::from_iter(self.erased_files(id).await?);
-        let names = vault.stored_names(id, &ordered).await.unwrap_or_default();
-        let is_ordered = names.iter().any(|(_, name)| name.0[..] == row.sha256[..]);
-        Ok(self.note_if(is_ordered, id))
+    /// Whether an order explains why a file of this submission has no key.
+    pub(super) fn is_erasing_files(&mut self, subject: &[u8]) -> bool {
+        Uuid::from_slice(subject)
+            .is_ok_and(|id| self.note_if(self.erasures.of_files.contains(&id), id))
     }
 
     /// Whether a record of a file or a file list is only left over, because its subject's key is destroyed. Drafts are
