@@ -166,7 +166,7 @@ pub(super) fn tell_duplicates(duplicates: &[DuplicateInfo], output: &Output) {
     }
     if !duplicates.is_empty() {
         output.line(
-            "  A claim's quarantine or an erasure keeps duplicates out of releases. Erase them in a case too, or \
+            "  A claim's quarantine or an erasure keeps a duplicate out of releases while its current version has the files. Erase them in a case too, or \
              unblock them with `attestry waive`.",
         );
     }

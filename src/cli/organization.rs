@@ -3,7 +3,7 @@
 use std::{io::Read as _, path::PathBuf, process::ExitCode};
 
 use attestry_api::legal::organizations::{
-    OrganizationChange, OrganizationEdit, OrganizationInfo, OrganizationsChanged,
+    NameQuestions, OrganizationChange, OrganizationEdit, OrganizationInfo, OrganizationsChanged,
 };
 use attestry_sdk::scan::setup::load_rules;
 use attestry_service::{identity::roster::ROSTER_BYTES_MAX, legal::organizations::list};
@@ -32,6 +32,10 @@ pub enum Command {
     Allow(NameArguments),
     /// Remove an organization with all of its names.
     Remove(NameArguments),
+    /// Say that another name is that of a recorded organization. A record under that name is merged into it.
+    Same(PairArguments),
+    /// Say that a similar name is that of another organization, so that an exclusion does not cover it.
+    Unrelated(PairArguments),
     /// Record the organizations in a spreadsheet or CSV file.
     Import(ImportArguments),
 }
@@ -48,6 +52,14 @@ pub struct NameArguments {
     name: String,
     #[command(flatten)]
     caller: Caller,
+}
+
+#[derive(clap::Args)]
+pub struct PairArguments {
+    #[command(flatten)]
+    of: NameArguments,
+    /// The other name.
+    other: String,
 }
 
 #[derive(clap::Args)]
@@ -91,12 +103,12 @@ impl NameArguments {
 impl NamesArguments {
     fn request(self, excluded: Option<bool>) -> Request {
         self.of.request(OrganizationChange {
-            name: String::new(),
             aliases: self.alias,
             former_names: self.former_name,
             subsidiaries: self.subsidiary,
             excluded,
             edit: if self.replace { OrganizationEdit::Replace } else { OrganizationEdit::Add },
+            ..OrganizationChange::default()
         })
     }
 }
@@ -125,43 +137,95 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
             edit: OrganizationEdit::Remove,
             ..OrganizationChange::default()
         }),
+        Command::Same(PairArguments { of, other }) => {
+            of.request(OrganizationChange { same: vec![other], ..OrganizationChange::default() })
+        }
+        Command::Unrelated(PairArguments { of, other }) => of.request(OrganizationChange {
+            unrelated: vec![other],
+            ..OrganizationChange::default()
+        }),
         Command::Import(arguments) => arguments.request()?,
     };
     let changed = block_on(async { caller.connect().await?.change_organizations(changes).await })?;
     changed.saved.iter().for_each(|it| show(it, output));
-    changed.removed.iter().for_each(|name| output.good(format_args!("{} is removed", plain(name))));
+    for name in &changed.removed {
+        let is_merged = changed.saved.iter().any(|it| it.aliases.contains(name));
+        output.good(format_args!(
+            "{} is {}",
+            plain(name),
+            if is_merged { "merged into this record" } else { "removed" }
+        ));
+    }
     if changed.saved.iter().any(|it| it.blocked) {
         show_matches(&changed, output);
     }
+    show_questions(&changed.open, output);
     output.json(&changed);
     Ok(ExitCode::SUCCESS)
 }
 
 fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
-    let all = block_on(async { caller.connect().await?.organizations().await })?;
+    let (all, open) = block_on(async {
+        let client = caller.connect().await?;
+        Ok((client.organizations().await?, client.name_questions().await?))
+    })?;
     if all.organizations.is_empty() {
         output.line("no organization is on record");
     }
     all.organizations.iter().for_each(|it| show(it, output));
-    output.json(&all);
+    show_questions(&open, output);
+    output.json(&serde_json::json!({ "organizations": all.organizations, "open": open }));
     Ok(ExitCode::SUCCESS)
 }
 
 fn show(organization: &OrganizationInfo, output: &Output) {
-    let OrganizationInfo { name, program, aliases, former_names, subsidiaries, excluded, blocked } =
-        organization;
+    let OrganizationInfo {
+        name,
+        program,
+        aliases,
+        former_names,
+        subsidiaries,
+        unrelated,
+        excluded,
+        blocked,
+    } = organization;
     let status = match (excluded, blocked) {
         (true, _) => "excluded",
-        (false, true) => "excluded through another record, such as its parent company's",
+        (false, true) => {
+            "excluded through another record, such as its parent company's or one with the same name"
+        }
         (false, false) => "not excluded",
     };
     output.line(plain(&format!("{name} (recorded in {program}): {status}")));
-    for (label, names) in
-        [("aliases", aliases), ("former names", former_names), ("subsidiaries", subsidiaries)]
-    {
+    for (label, names) in [
+        ("aliases", aliases),
+        ("former names", former_names),
+        ("subsidiaries", subsidiaries),
+        ("not the same as", unrelated),
+    ] {
         if !names.is_empty() {
             output.line(plain(&format!("  {label}: {}", names.join("; "))));
         }
+    }
+}
+
+fn show_questions(open: &NameQuestions, output: &Output) {
+    for question in &open.questions {
+        output.caution(plain(&format!(
+            "is \"{}\" the same organization as \"{}\"?{}",
+            question.name,
+            question.organization,
+            if question.is_excluded { " Its work is excluded meanwhile" } else { "" }
+        )));
+    }
+    if !open.questions.is_empty() {
+        output.line("Answer with: attestry organization same ORGANIZATION NAME, or attestry organization unrelated ORGANIZATION NAME");
+    }
+    if open.not_compared > 0 {
+        output.caution(format_args!(
+            "{} excluded organizations were not fully compared with the declared names; compare one with: attestry organization add NAME",
+            open.not_compared
+        ));
     }
 }
 
@@ -183,9 +247,7 @@ fn show_matches(changed: &OrganizationsChanged, output: &Output) {
              legal hold or open a case",
         );
     }
-    if !changed.similar.is_empty() {
-        output.caution(plain(&format!("contractors declared similar names that are not excluded: {}. Add those that belong with --alias or --subsidiary", changed.similar.join("; "))));
-    }
+
     output.line("To find misspelled names and mentions in files too, run: attestry search NAME");
     output.line(
         "Contractors do not see the list of exclusions, but they can test any name against it.",

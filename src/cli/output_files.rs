@@ -6,14 +6,16 @@ use attestry_verify::key_guard::refuse_key_file;
 use clap::{ArgMatches, Command};
 
 /// Their long names. Where a command only reads such a file, a key is no valid value either.
-const WRITTEN: [&str; 12] = [
+const WRITTEN: [&str; 14] = [
     "cache",
     "csv",
+    "draft",
     "export",
     "html",
     "junit",
     "out",
     "plan",
+    "preview",
     "proof",
     "report",
     "state",
@@ -41,8 +43,8 @@ mod tests {
     use super::WRITTEN;
 
     /// The options whose file is only read.
-    const READ: &str = "accept answers config copy database-password-file deny-list facts file from internal kek-ca-file \
-        kek-token-file key keys letter like mail new-passphrase-file office-program oidc only openings passphrase-file prompt \
+    const READ: &str = "accept answers config copy cover-letter database-password-file deny-list facts file from internal kek-ca-file \
+        kek-token-file key keys letter like mail new-passphrase-file office-program oidc only openings package passphrase-file prompt \
         received released results sample status timestamp-trust tls-cert tls-key to trust witnesses";
 
     #[test]

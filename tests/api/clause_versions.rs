@@ -9,7 +9,8 @@ use serde_json::json;
 use crate::api::{
     clock::{self, DAY},
     releases::Scene,
-    support::{Work, review},
+    support::{Step, Work, case_approval, hold, hold_on, hold_release, review},
+    takedown,
 };
 
 /// The built-in policies without the restated texts.
@@ -66,4 +67,24 @@ async fn restated_texts_stay_valid_and_acceptable_after_an_upgrade() {
 
     server.service.adopt_policies(changed_policies()).await.unwrap();
     server.send(&late, &owner).await.refused((422, "text-superseded", "Clause text superseded"));
+}
+
+#[tokio::test]
+async fn an_approval_text_that_denies_any_duty_to_preserve_is_refused_during_a_hold() {
+    let scene = takedown::Scene::on(clock::start_under(None, &earlier_policies()).await).await;
+    let takedown::Scene { server, owner, first, second, .. } = &scene;
+    let work = Work::attested(server, owner).await;
+    let case = scene.quarantined("gdpr-erasure", &[work.id.to_string()]).await;
+    server.step(first, case, &Step::new("reviewing", "review-begun")).await;
+    server
+        .step(first, case, &Step::new("upheld", "erasure-due").because("It is about them."))
+        .await;
+    let id = takedown::matter_id();
+    server.send(&hold(server, second, id, hold_on(&[work.id])), second).await.status(201);
+
+    let approval = case_approval(server, second, &server.case(second, case).await);
+    let refused = server.send(&approval, second).await.status(409).json();
+    assert!(refused["detail"].as_str().unwrap().contains("a legal hold covers"), "{refused}");
+    server.send(&hold_release(server, second, id), second).await.status(201);
+    scene.approved(case).await;
 }

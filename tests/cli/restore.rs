@@ -102,12 +102,15 @@ pub fn quarantine(scene: &Scene, id: &str) -> String {
 }
 
 pub fn erase(scene: &Scene, id: &str) {
-    let case = quarantine(scene, id);
-    step(scene, &case, "reviewing", "review-begun", &[]);
-    step(scene, &case, "upheld", "erasure-due", &["--because", "It is personal data."]);
-    scene.run("leo", &["case", "approve", &case, "--yes"]).exits(DONE);
-    step(scene, &case, "remediating", "erasure-approved", &[]);
-    let show = ["case", "show", &case];
+    erase_in(scene, &quarantine(scene, id));
+}
+
+fn erase_in(scene: &Scene, case: &str) {
+    step(scene, case, "reviewing", "review-begun", &[]);
+    step(scene, case, "upheld", "erasure-due", &["--because", "It is personal data."]);
+    scene.run("leo", &["case", "approve", case, "--yes"]).exits(DONE);
+    step(scene, case, "remediating", "erasure-approved", &[]);
+    let show = ["case", "show", case];
     until("the erasure", || (scene.run("lena", &show).json()["erased"] == 1).then_some(()));
 }
 
@@ -469,7 +472,10 @@ fn what_a_replacement_key_did_after_the_backup_is_not_forgotten() {
     export(&scene, &other, "pack.zip", &[]);
     attestry(&["verify", &scene.at("pack.zip"), "--trust", &scene.trust()]).exits(DONE);
     replace(&scene, "lab").exits(DONE);
-    erase(&scene, &other);
+    let case = quarantine(&scene, &other);
+    let exposure = scene.run("lena", &["case", "exposure", &case]).exits(DONE).json().to_string();
+    assert!(exposure.contains("pilot 2.0") && exposure.contains("possible"), "{exposure}");
+    erase_in(&scene, &case);
     until("the deletion requests for both releases", || {
         scene.run("lab-new", &["removals", "list"]).json().to_string().contains("2.0").then_some(())
     });

@@ -134,7 +134,7 @@ async fn damage_rows(fixture: &Fixture, mut sample: Sample) {
 /// fingerprints of erased files and of what notices name, files that no statement names yet, letters on
 /// their way with the links they repeat and whom they are to, where recipients want to be called, the position of the
 /// newest pack, what witnesses contradict, and the schema's own history have nothing to be compared with.
-const BEYOND: [&str; 44] = [
+const BEYOND: [&str; 48] = [
     "lost_releases",
     "spared_releases",
     "deferred_copies",
@@ -160,6 +160,10 @@ const BEYOND: [&str; 44] = [
     "provider_sign_ins",
     "pending_steps",
     "unstated_files",
+    "file_deletions",
+    "deliveries",
+    "delivered_members",
+    "unanswered_cases",
     "token_ids",
     "refused_files",
     "banned_marks",

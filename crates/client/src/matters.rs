@@ -1,6 +1,7 @@
 //! A case's letter, exposure and certificate, and status proofs.
 
 use attestry_api::legal::{
+    case_file::{CaseEdit, MatterInfo, ReplyInfo},
     cases::CaseOpenedInfo,
     matters::{
         CaseListed, DocumentInfo, DocumentMatches, DocumentRole, ErasureProgress, ExposureRow,
@@ -50,6 +51,26 @@ impl Client {
 
     pub async fn case_exposure(&self, case: Uuid) -> Result<Vec<ExposureRow>, Failure> {
         self.get_signed(&format!("/api/v1/cases/{case}/exposure")).await
+    }
+
+    pub async fn edit_case(&self, case: Uuid, edit: &CaseEdit) -> Result<MatterInfo, Failure> {
+        self.send_json(Method::POST, &format!("/api/v1/cases/{case}/edits"), edit).await
+    }
+
+    pub async fn case_reply(&self, case: Uuid) -> Result<ReplyInfo, Failure> {
+        self.get_signed(&format!("/api/v1/cases/{case}/reply")).await
+    }
+
+    pub async fn reply_preview(&self, case: Uuid) -> Result<Vec<u8>, Failure> {
+        self.get_signed_bytes(&format!("/api/v1/cases/{case}/reply.pdf")).await
+    }
+
+    /// A service of an earlier release refers none.
+    pub async fn referred_copies(&self) -> Result<Vec<Uuid>, Failure> {
+        match self.get_signed("/api/v1/referred-copies").await {
+            Err(failure) if crate::decisions::is_unknown_route(&failure) => Ok(Vec::new()),
+            answer => answer,
+        }
     }
 
     /// How far the erasure of a case has come.

@@ -1,7 +1,7 @@
 //! Organizations, exclusions and end clients.
 
 use attestry_api::legal::organizations::{
-    EndClientRequest, ExclusionDigests, OrganizationChange, OrganizationsChanged,
+    EndClientRequest, ExclusionDigests, NameQuestions, OrganizationChange, OrganizationsChanged,
     OrganizationsInfo, OrganizationsRequest,
 };
 use attestry_proof::record::EndClient;
@@ -14,6 +14,14 @@ use crate::{Client, decisions::is_unknown_route, failure::Failure};
 impl Client {
     pub async fn organizations(&self) -> Result<OrganizationsInfo, Failure> {
         self.get_signed("/api/v1/organizations").await
+    }
+
+    /// A service of an earlier release asks none.
+    pub async fn name_questions(&self) -> Result<NameQuestions, Failure> {
+        match self.get_signed("/api/v1/organizations/questions").await {
+            Err(failure) if is_unknown_route(&failure) => Ok(NameQuestions::default()),
+            answer => answer,
+        }
     }
 
     pub async fn change_organizations(

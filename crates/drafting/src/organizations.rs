@@ -26,6 +26,19 @@ const DIVISIONS: &str = "africa america americas apac asia benelux dach emea eur
     holdings hq international latam nordic nordics northamerica subsidiary uk us usa worldwide";
 /// Words that stand for `&`.
 const CONJUNCTIONS: [&str; 3] = ["and", "und", "et"];
+/// Long legal forms and their abbreviations, the longest first.
+const FORM_SPELLINGS: [(&str, &str); 10] = [
+    ("limitedliabilitypartnership", "llp"),
+    ("limitedliabilitycompany", "llc"),
+    ("publiclimitedcompany", "plc"),
+    ("limitedpartnership", "lp"),
+    ("aktiengesellschaft", "ag"),
+    ("incorporated", "inc"),
+    ("corporation", "corp"),
+    ("company", "co"),
+    ("limited", "ltd"),
+    ("private", "pvt"),
+];
 /// Most words of a legal form, as in `S.A. de C.V.`
 const FORM_WORDS_MAX: usize = 5;
 /// A longer text is no name.
@@ -87,6 +100,16 @@ impl OrganizationName {
     #[must_use]
     pub fn keys(&self) -> BTreeSet<String> {
         keys_of(&self.words).collect()
+    }
+
+    /// Its legal form, spelled the same way for an abbreviation and its long form. `& Co.` before another form is left out.
+    fn form(&self) -> String {
+        let form = plain(&self.legal_form.concat());
+        let form =
+            FORM_SPELLINGS.iter().fold(form, |form, (long, short)| form.replace(long, short));
+        form.strip_prefix("co")
+            .filter(|rest| LEGAL_FORMS.contains(*rest))
+            .map_or_else(|| form.clone(), str::to_owned)
     }
 
     /// Its first word, its first two words, and all of them.
@@ -153,6 +176,41 @@ pub fn keys(name: &str) -> BTreeSet<String> {
     OrganizationName::parse(name).keys()
 }
 
+/// Whether two names have the same key and the same legal form, or none.
+#[must_use]
+pub fn is_same_spelling(one: &str, other: &str) -> bool {
+    let [one, other] = [one, other].map(OrganizationName::parse);
+    one.form() == other.form() && !one.keys().is_disjoint(&other.keys())
+}
+
+/// An answer without those of its parts that are one of these names. It is returned as it is if it has none of them.
+#[must_use]
+pub fn without_names<'a>(answer: &str, names: impl IntoIterator<Item = &'a str>) -> String {
+    let names = Vec::from_iter(names);
+    let is_listed = |part: &str| names.iter().any(|name| is_same_spelling(name, part));
+    if is_listed(answer) {
+        return String::new();
+    }
+    let mut parts: Vec<String> = Vec::new();
+    for piece in answer.split([',', ';', ':', '(', ')', '，', '：', '（', '）']) {
+        // The comma in `Merck & Co., Inc.` separates nothing.
+        match parts.last_mut().filter(|it| keys(&format!("{it} {piece}")) == keys(it)) {
+            Some(name) => name.push_str(&format!(" {piece}")),
+            None => parts.push(piece.to_owned()),
+        }
+    }
+    let count = parts.len();
+    parts.retain(|part| !is_listed(part));
+    if parts.len() == count { answer.to_owned() } else { parts.join("; ") }
+}
+
+/// Whether each name has a legal form, and the two differ. `Merck KGaA` and `Merck & Co., Inc.` may be two companies.
+#[must_use]
+pub fn have_different_forms(one: &str, other: &str) -> bool {
+    let [one, other] = [one, other].map(|name| OrganizationName::parse(name).form());
+    !one.is_empty() && !other.is_empty() && one != other
+}
+
 /// The keys of a name, and those of its [`bare_name`], which it has in common with the same name in any other legal form.
 ///
 /// A key keeps a form that precedes the name, and many that follow it. Stored keys cannot change, so the bare keys are added.
@@ -200,7 +258,7 @@ fn listed_names(text: &str) -> Vec<String> {
 /// words such as `on behalf of` before it.
 #[must_use]
 pub fn declared_keys(answer: &str) -> BTreeSet<String> {
-    let spaced = answer.replace([';', '(', ')'], " ; ");
+    let spaced = answer.replace([';', ':', '(', ')', '：', '（', '）'], " ; ");
     let spaced = format!(" {} ", Vec::from_iter(spaced.split_whitespace()).join(" "));
     let divided = SEPARATORS
         .split('|')
@@ -280,6 +338,8 @@ mod tests {
             "Lumivert GmbH & Co. KG und Otherco",
             "Marketing team of SARL Lumivert",
             "Lumivert d.o.o.",
+            "Otherco (client: Lumivert)",
+            "Otherco（客户：Lumivert）",
         ] {
             assert!(covers("Lumivert", answer), "{answer}");
         }

@@ -22,6 +22,9 @@ use crate::{
 
 /// Name of the attachment.
 const PROOF: &str = "statements.cose";
+/// The same words whether or not another program has the content, so that they reveal nothing about it.
+pub(crate) const SCOPE: &str = "This covers the releases of the programs that had the listed submissions. It does not say whether any other \
+    program delivered the same content. A copy that was erased before this case listed the content cannot be recognized.";
 
 /// What a takedown case erased.
 #[derive(Debug)]
@@ -136,6 +139,14 @@ pub struct Findings {
     pub exports: usize,
     /// The models that recipients reported training on it, each with the release.
     pub trained_models: Vec<(String, String)>,
+    /// The same for the models that the records do not rule out.
+    pub possible_models: Vec<(String, String)>,
+    /// The recipients of whom the records only do not rule out that they got the content, by their position in the list.
+    pub possible_recipients: BTreeSet<usize>,
+    /// The recipients whom the operator does not name.
+    pub withheld_names: BTreeSet<Thumbprint>,
+    /// What officers say each submission is.
+    pub descriptions: std::collections::BTreeMap<Uuid, String>,
     /// How many evaluations recipients reported.
     pub evaluations: usize,
     /// How many judge models and experts they named as recipients.
@@ -160,6 +171,15 @@ pub struct Findings {
     pub organization: Option<String>,
     /// How and when the case was decided.
     pub decision: Option<(attestry_proof::payload::case::CaseState, Timestamp)>,
+}
+
+impl Findings {
+    fn described(&self, submission: Uuid) -> Cell {
+        crate::response::described(
+            submission,
+            self.descriptions.get(&submission).map_or("", String::as_str),
+        )
+    }
 }
 
 impl Erasure {
@@ -263,6 +283,7 @@ impl Certificate {
             (found.exports, "export", " in an audit pack"),
             (found.recipients_of_copies, "recipient", " of a copy in another submission"),
             (found.trained_models.len(), "model", " trained on it"),
+            (found.possible_models.len(), "model", " possibly trained on it"),
             (found.evaluations, "evaluation", ""),
             (found.graders, "grader", " (model or expert) named by recipients"),
         ];
@@ -348,7 +369,7 @@ impl Certificate {
                 }
             };
             let when = Cell::text(utc(erased.erased_at)).and_faint(format!("Entry {index}"));
-            [Cell::digest(erased.subject.to_string()), what, when]
+            [found.described(erased.subject.0), what, when]
         });
         let columns = columns([("Submission", 32.0), ("Destroyed", 41.0), ("When", 27.0)]);
         document.table(Table { summary: "The erasures", columns, rows: rows.collect() });
@@ -385,10 +406,7 @@ impl Certificate {
 
     fn copies(&self, document: &mut Document, found: &Findings) {
         document.section("Recipients");
-        document.paragraph(
-            "This certificate covers the releases of the programs that had the listed submissions. It does not say \
-             whether any other program delivered the same content.",
-        );
+        document.paragraph(SCOPE);
         if found.recipients_of_copies > 0 {
             document.paragraph(&format!(
                 "*{} downloaded a copy of this content in a submission that this case does not list.* This case does not \
@@ -408,7 +426,8 @@ impl Certificate {
         }
         document.paragraph(
             "Unless a row says otherwise, each recipient is asked to delete their copies. A confirmation is their signed \
-             statement, not proof of deletion. Download this certificate again for later answers.",
+             statement, not proof of deletion. Download this certificate again for later answers. A download is *only possible* \
+             if the records do not rule it out, as when it was interrupted.",
         );
         let rows = self.recipients.iter().enumerate().map(|(position, recipient)| {
             let answer = Cell::strong(match recipient.answer {
@@ -419,11 +438,21 @@ impl Certificate {
                 }
                 Answer::Outstanding => "Not confirmed",
             });
+            let who = if found.withheld_names.contains(&recipient.key) {
+                Cell::text("Name withheld by the operator")
+            } else {
+                Cell::text(recipient.name.as_deref().unwrap_or("Name not available"))
+                    .and_digest("Key", recipient.key.to_string())
+            };
+            let release = Cell::text(recipient.release.clone());
             let entry = recipient.index.map(|at| format!(", entry {at}")).unwrap_or_default();
             [
-                Cell::text(recipient.name.as_deref().unwrap_or("Name not available"))
-                    .and_digest("Key", recipient.key.to_string()),
-                Cell::text(recipient.release.clone()),
+                who,
+                if found.possible_recipients.contains(&position) {
+                    release.and_faint("Only possible")
+                } else {
+                    release
+                },
                 answer.and_faint(format!("{}{entry}", utc(recipient.since))),
             ]
         });
@@ -476,7 +505,7 @@ impl Certificate {
         );
         items.extend((found.related_files > 0).then_some(related.as_str()));
         let copies = format!(
-            "*{}* outside this case had a copy of the content, or of part of it, and {} cleared for \
+            "*{}* outside this case, in the same programs, had a copy of the content, or of part of it, and {} cleared for \
              use when this was issued. Erasing such a copy takes another decision.",
             counted(found.copies, "submission"),
             match found.copies_cleared {
@@ -487,7 +516,7 @@ impl Certificate {
         );
         items.extend((found.copies > 0).then_some(copies.as_str()));
         let edited = format!(
-            "*{}* had a copy of the erased text in another form or program. Erasing a draft takes another decision.",
+            "*{}* had a copy of the erased text in another form. Erasing a draft takes another decision.",
             counted(found.drafts_with_copies, "portal draft")
         );
         items.extend((found.drafts_with_copies > 0).then_some(edited.as_str()));
@@ -503,7 +532,11 @@ impl Certificate {
 /// What left the service besides releases, and what was made from them.
 fn exposure(document: &mut Document, found: &Findings) {
     let has_left = found.downloads + found.exports > 0;
-    if !has_left && found.trained_models.is_empty() && !found.has_lost_records {
+    if !has_left
+        && found.trained_models.is_empty()
+        && found.possible_models.is_empty()
+        && !found.has_lost_records
+    {
         return;
     }
     document.section("Other exposure");
@@ -522,14 +555,24 @@ fn exposure(document: &mut Document, found: &Findings) {
              Releases, uses and staff downloads of that time may be missing here.",
         );
     }
-    if !found.trained_models.is_empty() {
-        document.paragraph("Recipients reported training these models on the content.");
+    let possible = "Recipients reported training these models on a release that had the content. The records do not show whether they had the content itself.";
+    for (models, sentence) in [
+        (
+            &found.trained_models,
+            "Recipients reported training these models on the content. No confirmation of deletion shows that a model was deleted or retrained.",
+        ),
+        (&found.possible_models, possible),
+    ] {
+        if models.is_empty() {
+            continue;
+        }
+        document.paragraph(sentence);
         let row = |(model, release): &(String, String)| {
             [Cell::text(model.clone()), Cell::text(release.clone())]
         };
         let columns =
             [("Model", 64.0), ("Release", 36.0)].map(|(name, share)| Column { name, share });
-        let rows = found.trained_models.iter().map(row).collect();
+        let rows = models.iter().map(row).collect();
         document.table(Table { summary: "The models", columns, rows });
     }
 }

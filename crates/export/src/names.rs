@@ -61,6 +61,7 @@ const TERMS: &[[&str; 3]] = &[
     ["ground", "dmca-notice", "copyright notice under the DMCA"],
     ["ground", "dsa-notice", "notice of illegal content under the Digital Services Act"],
     ["ground", "gdpr-erasure", "erasure request under the GDPR"],
+    ["ground", "gdpr-access", "access request under the GDPR"],
     ["ground", "ccpa-deletion", "deletion request under California law"],
     ["ground", "trade-secret", "trade secret or breach of confidence"],
     ["ground", "withdrawal", "consent withdrawal by the contractor"],

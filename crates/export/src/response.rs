@@ -27,6 +27,8 @@ pub enum Audience {
 #[derive(Debug)]
 pub struct Event {
     pub at: Timestamp,
+    /// Whether only the day of that is known.
+    pub is_day_only: bool,
     pub title: String,
     pub text: String,
 }
@@ -36,10 +38,32 @@ pub struct Event {
 pub struct Contact {
     pub who: String,
     pub activity: &'static str,
+    /// Whether it is logged, reported or only possible.
+    pub basis: &'static str,
     pub details: String,
     pub submissions: Vec<Uuid>,
     pub period: Option<(Timestamp, Timestamp)>,
     pub deletion: &'static str,
+}
+
+/// A submission that the case lists.
+#[derive(Debug)]
+pub struct Item {
+    pub submission: Uuid,
+    /// What an officer says it is; empty if they have not.
+    pub description: String,
+    /// How much of it is meant.
+    pub extent: String,
+    pub status: String,
+}
+
+/// An officer's letter to the claimant.
+#[derive(Debug)]
+pub struct CoverLetter {
+    pub address: String,
+    pub text: String,
+    /// Whether the facts have changed since it was written.
+    pub is_outdated: bool,
 }
 
 /// A matter, as far as its audience may know it.
@@ -51,12 +75,12 @@ pub struct Response {
     pub origin: String,
     pub operator: Option<String>,
     pub claimant: Option<String>,
+    pub cover_letter: Option<CoverLetter>,
     pub outcome: String,
     pub issued_at: Timestamp,
     /// Size and root of the checkpoint that `proof` leads to.
     pub checkpoint: (u64, Hash),
-    /// Each submission, with how much of it is meant and its status.
-    pub content: Vec<[String; 3]>,
+    pub content: Vec<Item>,
     pub events: Vec<Event>,
     /// `None` if it is withheld.
     pub exposure: Option<Vec<Contact>>,
@@ -66,8 +90,25 @@ pub struct Response {
     pub files: Vec<[String; 2]>,
     /// What is left out, and why.
     pub withheld: Vec<[String; 2]>,
+    /// The privileged items among that: their day, what they are, and how many.
+    pub privilege_log: Vec<(String, &'static str, usize)>,
+    /// False for a request for access, which has neither content nor exposure.
+    pub is_about_content: bool,
     /// The recipients' statements, as a CBOR sequence that verifies by itself.
     pub proof: Vec<u8>,
+}
+
+fn day(at: Timestamp) -> String {
+    at.to_string().chars().take("YYYY-MM-DD".len()).collect()
+}
+
+/// A submission's ID, under an officer's description if there is one.
+pub(crate) fn described(submission: Uuid, description: &str) -> Cell {
+    if description.is_empty() {
+        Cell::digest(submission.to_string())
+    } else {
+        Cell::text(description).and_digest("ID", submission.to_string())
+    }
 }
 
 pub(crate) fn issuer(operator: Option<&str>, origin: &str) -> String {
@@ -108,11 +149,15 @@ impl Response {
         let mut document = Document::new(Imprint {
             title: format!("Response package, case {case}"),
             heading: format!("Response package · case {case}"),
-            warning: is_internal.then(|| "FOR COUNSEL ONLY".to_owned()),
+            warning: match &self.cover_letter {
+                Some(letter) if letter.is_outdated => Some("COVER LETTER OUTDATED".to_owned()),
+                _ => is_internal.then(|| "FOR COUNSEL ONLY".to_owned()),
+            },
             position: [format!("Log {} · size {size}", self.origin), format!("Root {root}")],
             as_of: self.issued_at,
             id: format!("response {case} {root} {is_internal}"),
         })?;
+        self.letter(&mut document);
         document.title("TAKEDOWN CASE", "Response package", &self.ground);
         let facts = vec![
             ("Case", case.to_string()),
@@ -137,28 +182,36 @@ impl Response {
                            Export the version for the claimant instead.";
             document.framed(Color::ALERT, &[warning]);
         }
-        document.section(if self.is_upheld { "Affected content" } else { "Content examined" });
-        document.paragraph("Legal officers identified these submissions. This package does not assert that the service has no other relevant content.");
-        let rows = self.content.iter().map(|[id, extent, status]| {
-            [Cell::digest(id), Cell::text(extent), Cell::strong(status)]
-        });
-        table(
-            &mut document,
-            "The submissions",
-            [("Submission", 46.0), ("Extent", 32.0), ("Status", 22.0)],
-            rows,
-        );
+        if self.is_about_content {
+            document.section(if self.is_upheld { "Affected content" } else { "Content examined" });
+            document.paragraph("Legal officers identified these submissions. This package does not assert that the service has no other relevant content.");
+            let rows = self.content.iter().map(|it| {
+                [
+                    described(it.submission, &it.description),
+                    Cell::text(&it.extent),
+                    Cell::strong(&it.status),
+                ]
+            });
+            table(
+                &mut document,
+                "The submissions",
+                [("Submission", 56.0), ("Extent", 24.0), ("Status", 20.0)],
+                rows,
+            );
+        }
 
         document.section("History");
         let rows = self.events.iter().map(|it| {
             let title = Cell::strong(&it.title);
             [
-                Cell::text(utc(it.at)),
+                Cell::text(if it.is_day_only { day(it.at) } else { utc(it.at) }),
                 if it.text.is_empty() { title } else { title.and_text(&it.text) },
             ]
         });
         table(&mut document, "The history", [("When", 28.0), ("What", 72.0)], rows);
-        self.exposure(&mut document);
+        if self.is_about_content {
+            self.exposure(&mut document);
+        }
 
         let pairs = |rows: &[[String; 2]]| {
             Vec::from_iter(rows.iter().map(|[what, about]| [Cell::strong(what), Cell::text(about)]))
@@ -174,6 +227,7 @@ impl Response {
             pairs(&self.withheld),
         );
 
+        self.privileged(&mut document);
         document.section("How to verify this package");
         document.paragraph(
             "Get the log's trust policy from a source that you trust. Then run *attestry verify package.zip --trust log.policy*, or choose \
@@ -184,13 +238,50 @@ impl Response {
         document.finish_with_proof("statements.cose", self.proof.clone())
     }
 
+    fn letter(&self, document: &mut Document) {
+        let Some(letter) = &self.cover_letter else { return };
+        document.title(
+            "TAKEDOWN CASE",
+            "Cover letter",
+            self.operator.as_deref().unwrap_or(&self.origin),
+        );
+        let heading = format!("{}\nOur reference: case {}", day(self.issued_at), self.case);
+        for text in [letter.address.as_str(), &heading].into_iter().chain(letter.text.split("\n\n"))
+        {
+            document.typed(text);
+        }
+        document.new_page();
+    }
+
+    fn privileged(&self, document: &mut Document) {
+        if self.privilege_log.is_empty() {
+            return;
+        }
+        document.section("Privilege log");
+        document.paragraph(
+            "A legal officer of the operator made or attached each of these items while handling this claim. The operator withholds \
+             them as privileged. Items of one kind and day share a row.",
+        );
+        let rows = self.privilege_log.iter().map(|(day, item, count)| {
+            [Cell::text(day), Cell::strong(*item), Cell::text(count.to_string())]
+        });
+        table(
+            document,
+            "The privileged items",
+            [("Date (UTC)", 28.0), ("Item", 52.0), ("Number", 20.0)],
+            rows,
+        );
+    }
+
     fn exposure(&self, document: &mut Document) {
         let Some(exposure) = &self.exposure else { return };
         document.section("Exposure");
         document.paragraph(
-            "The service logs each access and download, except the contractor's own. Runs, models and deletions are what recipients \
-             reported and signed; the service cannot observe them.",
+            "A row is *logged* if the service itself showed or sent the content; it logs every access except the contractor's own. A row is \
+             *reported* if a recipient signed a report, which the service cannot check. A row is *only possible* if the records do not rule \
+             it out, as after an interrupted download.",
         );
+        document.paragraph(crate::erasure::SCOPE);
         if self.has_lost_records {
             document.paragraph(
                 "*The log was restored from a backup,* so later accesses and uses may be missing.",
@@ -202,11 +293,16 @@ impl Response {
                 Some((first, last)) if first == last => utc(first),
                 Some((first, last)) => format!("{} to {}", utc(first), utc(last)),
             };
-            let what = Cell::strong(it.activity).and_text(format!(
-                "{} of {} submissions",
-                it.submissions.len(),
-                self.content.len()
-            ));
+            let listed = it
+                .submissions
+                .iter()
+                .filter(|id| self.content.iter().any(|item| item.submission == **id))
+                .count();
+            let extent = match listed {
+                0 => format!("Other submissions: {}", it.submissions.len()),
+                _ => format!("{listed} of {} submissions", self.content.len()),
+            };
+            let what = Cell::strong(it.activity).and_text(format!("{}. {extent}", it.basis));
             [
                 Cell::text(&it.who),
                 if it.details.is_empty() { what } else { what.and_faint(&it.details) },
@@ -238,6 +334,7 @@ impl Response {
             "not_before",
             "not_after",
             "deletion",
+            "basis",
         ])?;
         for contact in self.exposure.iter().flatten() {
             let (first, last) = contact
@@ -254,6 +351,7 @@ impl Response {
                         &first,
                         &last,
                         contact.deletion,
+                        contact.basis,
                     ]
                     .map(harmless),
                 )?;

@@ -81,6 +81,10 @@ pub(super) async fn serve(
     if let Err(error) = refresh::before(&front.app, request.method(), request.uri().path()).await {
         return Problem::from(error).into_response();
     }
+    if request.method() == axum::http::Method::HEAD && logs_a_read(request.uri().path()) {
+        return ([(axum::http::header::ALLOW, "GET")], super::method_not_allowed().await)
+            .into_response();
+    }
     let body_use = if kind == RouteKind::Streaming { BodyUse::Streamed } else { BodyUse::Whole };
     let watch = Watch::begin(&front.admission, body_use, request.body_mut());
     let response = match kind {
@@ -96,4 +100,10 @@ fn timed_out() -> Response {
     let detail = "the request timed out; a statement in it may still have been logged; send it \
                   again to find out (registration is idempotent)";
     Problem::new(StatusCode::SERVICE_UNAVAILABLE, "timeout", "Timed out", detail).into_response()
+}
+
+/// Whether the route logs that the caller got content. A HEAD request would be logged too, although it gets none.
+fn logs_a_read(path: &str) -> bool {
+    let is_pack = path.starts_with("/api/v1/submissions/") && path.ends_with("/pack");
+    is_pack || path.starts_with("/review/")
 }

@@ -3,6 +3,8 @@
 //! A record has a subject of its own, and names its submission inside. It is therefore in no chain of custody that an
 //! earlier verifier checks for completeness.
 
+pub mod case;
+
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -69,6 +71,8 @@ pub enum Content {
     Organizations(OrganizationChanges),
     /// The service changed which keys may act.
     Access(AccessChange),
+    /// A legal officer changed the file of the case that the record is about.
+    Case(case::CaseEntry),
 }
 
 /// A change of access that concerns single sign-on.
@@ -140,6 +144,9 @@ pub struct Organization {
     pub aliases: Vec<String>,
     pub former_names: Vec<String>,
     pub subsidiaries: Vec<String>,
+    /// Similar names that an officer has said are those of other organizations.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unrelated: Vec<String>,
     /// Whether work that was done for it is kept from clearance and from new releases.
     pub excluded: bool,
 }
@@ -242,6 +249,13 @@ impl TypedRecord {
         }
     }
 
+    pub const fn case_entry(&self) -> Option<&case::CaseEntry> {
+        match &self.body {
+            Content::Case(entry) => Some(entry),
+            _ => None,
+        }
+    }
+
     pub const fn access_change(&self) -> Option<&AccessChange> {
         match &self.body {
             Content::Access(change) => Some(change),
@@ -283,6 +297,10 @@ impl TypedRecord {
             Content::Organizations(changes) => vec![
                 ("Record", format!("the organizations of {} were changed", changes.program)),
                 ("Requested by the key", changes.requested_by.to_string()),
+            ],
+            Content::Case(entry) => vec![
+                ("Record", "the file of a case was changed".to_owned()),
+                ("Changed by the key", entry.by.to_string()),
             ],
             Content::Access(change) => vec![("Record", change.describe())],
             Content::Statement { .. } => {

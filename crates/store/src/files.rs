@@ -105,6 +105,18 @@ pub struct PackedFile {
     pub offset: u64,
 }
 
+/// A stored file that is to be deleted.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Deletion {
+    /// The submission that it belongs to.
+    pub subject: Uuid,
+    /// Its object, which also names its key.
+    pub object: ObjectId,
+    /// The name of its record.
+    pub sha256: Hash,
+}
+
 /// The database failed, or holds what it cannot hold.
 #[derive(Debug, thiserror::Error)]
 pub enum FilesError {
@@ -194,7 +206,32 @@ pub trait Files: Send + Sync {
     /// Forgets one stored file.
     fn forget_file(&self, subject: Uuid, sha256: Hash) -> BoxFuture<'_, Result<(), FilesError>>;
 
-    /// Every object that holds content of the submission: stored, packed or arriving.
+    /// Replaces the records of these files by records of their deletion, so that no stored file is ever without its key.
+    /// By default the files stay on record until [`Files::end_deletion`].
+    #[doc(hidden)]
+    fn begin_deletions<'a>(
+        &'a self,
+        _files: &'a [Deletion],
+    ) -> BoxFuture<'a, Result<(), FilesError>> {
+        Box::pin(async { Ok(()) })
+    }
+
+    /// The deletions that have begun and not ended, in one submission or in all.
+    #[doc(hidden)]
+    fn deletions(
+        &self,
+        _subject: Option<Uuid>,
+    ) -> BoxFuture<'_, Result<Vec<Deletion>, FilesError>> {
+        Box::pin(async { Ok(Vec::new()) })
+    }
+
+    /// Forgets a file whose key and object are gone.
+    #[doc(hidden)]
+    fn end_deletion(&self, file: Deletion) -> BoxFuture<'_, Result<(), FilesError>> {
+        self.forget_file(file.subject, file.sha256)
+    }
+
+    /// Every object that holds content of the submission: stored, packed, arriving or being deleted.
     fn objects_of(&self, subject: Uuid) -> BoxFuture<'_, Result<Vec<ObjectId>, FilesError>>;
 
     /// SHA-256 of every stored file of the submission, in ascending order.

@@ -2,11 +2,11 @@
 //!
 //! When it may be done, and what must be on record before, is decided elsewhere.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use attestry_proof::hash::Hash;
 use attestry_store::{
-    files::ObjectId,
+    files::Deletion,
     keyring::{Epoch, SubmissionKeyState},
     sets::{in_sets, try_in_sets},
 };
@@ -131,25 +131,44 @@ impl Vault {
                 failed = failed.or(self.discard(upload.object).await.err());
             }
             if let Some((name, file)) = self.recorded_file(subject, *sha256).await? {
-                stored.push((name, file.object));
+                stored.push(Deletion { subject, object: file.object, sha256: name });
             }
         }
-        let objects: HashSet<ObjectId> = stored.iter().map(|(_, object)| *object).collect();
-        self.destroy_object_keys(subject, &objects).await?;
-        for (name, object) in stored {
-            failed = failed.or(self.delete_file(subject, name, object).await.err());
+        if !stored.is_empty() {
+            self.files().begin_deletions(&stored).await?;
+        }
+        let deleted = self.delete_files(subject, stored).await;
+        failed.map_or(deleted, Err)
+    }
+
+    /// Finishes the deletions of single files that a crash or a failure interrupted.
+    ///
+    /// # Errors
+    /// See [`VaultError`]; a file that cannot be deleted does not stop the others.
+    #[doc(hidden)]
+    pub async fn finish_deletions(&self) -> Result<(), VaultError> {
+        let begun = self.files().deletions(None).await?;
+        let mut failed = None;
+        for subject in BTreeSet::from_iter(begun.iter().map(|file| file.subject)) {
+            failed = failed.or(self.delete_files(subject, Vec::new()).await.err());
         }
         failed.map_or(Ok(()), Err)
     }
 
-    async fn delete_file(
-        &self,
-        subject: Uuid,
-        name: Hash,
-        object: ObjectId,
-    ) -> Result<(), VaultError> {
-        self.objects().delete(object).await?;
-        Ok(self.files().forget_file(subject, name).await?)
+    /// Destroys the keys and objects of these files, and of the submission's other files whose deletion has begun.
+    async fn delete_files(&self, subject: Uuid, files: Vec<Deletion>) -> Result<(), VaultError> {
+        let mut files = BTreeSet::from_iter(files);
+        files.extend(self.files().deletions(Some(subject)).await?);
+        self.destroy_object_keys(subject, &files.iter().map(|file| file.object).collect()).await?;
+        let mut failed = None;
+        for file in files {
+            let deleted = async {
+                self.objects().delete(file.object).await?;
+                Ok(self.files().end_deletion(file).await?)
+            };
+            failed = failed.or(deleted.await.err());
+        }
+        failed.map_or(Ok(()), Err)
     }
 
     /// Destroys those object keys of these submissions that no record needs, as an old copy of the keyring

@@ -326,6 +326,10 @@ impl Frame {
         self.language.time(seconds)
     }
 
+    pub(crate) fn day(&self, seconds: i64) -> Time {
+        self.language.day(seconds)
+    }
+
     /// Where browsers find a file.
     #[must_use]
     pub fn asset(&self, name: &str) -> &'static str {

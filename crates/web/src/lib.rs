@@ -67,7 +67,10 @@ fn router_with(app: AppState, limits: Limits, more_pages: Router<AppState>) -> R
             .route("/export/progress", get(legal::office::export::progress))
             .route("/cases/letter", post(legal::office::letter::open))
             .route("/cases/{id}/files", post(legal::office::letter::attach))
-            .route("/cases/{id}/exposure", get(legal::office::exposure::show)),
+            .route("/cases/{id}/exposure", get(legal::office::exposure::show))
+            .route("/cases/{id}/reply", get(legal::office::reply::form))
+            .route("/cases/{id}/reply.pdf", get(legal::office::reply::preview))
+            .route("/cases/{id}/edits", post(legal::office::reply::save)),
     ];
     if prefix::has_path(&app.base_url) {
         let refused = pages.map(|it| it.route_layer(middleware::from_fn(prefix::refuse_page)));
@@ -134,7 +137,7 @@ fn pages() -> Router<AppState> {
             "/cases/new/{ground}",
             get(legal::office::enter::blank).post(legal::office::enter::open),
         )
-        .route("/cases/{id}", get(legal::office::case))
+        .route("/cases/{id}", get(legal::office::workspace::case))
         .route("/cases/{id}/recipients", post(legal::office::copies::note))
         .route("/cases/{id}/exclusion", post(legal::office::organizations::exclude_in_case))
         .route("/notices/{secret}/status/{id}", get(legal::erasure::status_for_claimant))

@@ -53,10 +53,11 @@ const NAMED_VALUES: [(&str, &str); 11] = [
     ("Fact, maximum residual risk", "risk"),
 ];
 /// The grounds of the default takedown policy, each with a message `ground-ID`.
-const GROUNDS: [&str; 10] = [
+const GROUNDS: [&str; 11] = [
     "dmca-notice",
     "dsa-notice",
     "gdpr-erasure",
+    "gdpr-access",
     "ccpa-deletion",
     "trade-secret",
     "withdrawal",
@@ -158,6 +159,16 @@ impl Language {
         blanks.set("time", text(format!("{:02}:{:02}", at.hour(), at.minute())));
         let iso = at.to_rfc3339_opts(chrono::SecondsFormat::Secs, true);
         Time { iso, text: self.fill("moment", &blanks) }
+    }
+
+    /// The day alone, for a time that is not known more exactly.
+    pub fn day(self, seconds: i64) -> Time {
+        let at = DateTime::from_timestamp(seconds, 0).unwrap_or_default();
+        let mut blanks = FluentArgs::new();
+        blanks.set("day", at.day().to_string());
+        blanks.set("month", self.say(&format!("month-{}", at.month())));
+        blanks.set("year", at.year().to_string());
+        Time { iso: at.date_naive().to_string(), text: self.fill("calendar-day", &blanks) }
     }
 
     fn fill(self, id: &str, blanks: &FluentArgs<'_>) -> String {
@@ -505,6 +516,9 @@ mod tests {
             ("activity", "trained graded exported exported-records evaluated opened"),
             ("deleted", "not-requested paused outstanding confirmed remains"),
             ("document", "letter sample internal"),
+            ("basis", "logged reported possible"),
+            ("dispatch", "acknowledgment decision reply"),
+            ("sent", "acknowledgment decision reply"),
         ] {
             add(group, words.split(' ').collect());
         }
@@ -544,7 +558,7 @@ mod tests {
                 }
             }
         }
-        used.insert("moment".to_owned());
+        used.extend(["moment", "calendar-day"].map(str::to_owned));
         assert_eq!(used, ids(Language::English));
     }
 

@@ -25,7 +25,7 @@ use super::{
         output::{Failure, Output},
         pin::Caller,
     },
-    attached, extend, matter, messages, own, read, recipients, register, state,
+    attached, extend, matter, messages, own, read, recipients, register, reply, state,
 };
 
 /// What to do with cases.
@@ -49,6 +49,14 @@ pub enum Command {
     Wait(ShowArguments),
     /// Download the certificate of a case's erasure or lasting quarantine.
     Certificate(matter::CertificateArguments),
+    /// Set a case's owner, and the claimant's address and deadline.
+    Edit(reply::EditArguments),
+    /// Describe a submission for the claimant, or add a private note on it.
+    Describe(reply::DescribeArguments),
+    /// Show, change or preview the reply to the claimant.
+    Reply(reply::ReplyArguments),
+    /// Record that you sent the claimant an acknowledgment, the decision or a reply.
+    Sent(reply::SentArguments),
     /// Move a case to its next state.
     Step(StepArguments),
     /// Approve the erasure in an upheld case, as the second legal officer.
@@ -171,6 +179,10 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Wait(arguments) => super::progress::wait(&arguments, output),
         Command::Exposure(arguments) => matter::exposure(&arguments, output),
         Command::Certificate(arguments) => matter::certificate(&arguments, output),
+        Command::Edit(arguments) => reply::edit(arguments, output),
+        Command::Describe(arguments) => reply::describe(arguments, output),
+        Command::Reply(arguments) => reply::reply(&arguments, output),
+        Command::Sent(arguments) => reply::sent(arguments, output),
         Command::Step(arguments) => step(&arguments, output),
         Command::Approve(arguments) => approve(&arguments, output),
         Command::File(arguments) => attached::run(&arguments, output),
@@ -182,9 +194,13 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
 }
 
 fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
-    let (cases, is_of_operations) = block_on(async {
+    let (cases, referred, is_of_operations) = block_on(async {
         let client = caller.connect().await?;
-        Ok((client.cases_with_claimants().await?, client.own_program().await? == "operations"))
+        Ok((
+            client.cases_with_claimants().await?,
+            client.referred_copies().await?,
+            client.own_program().await? == "operations",
+        ))
     })?;
     if cases.is_empty() {
         output.line("no cases");
@@ -203,7 +219,10 @@ fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
             "{id}  {state:<21}  {ground}, by {channel}, in {program}{claimant}{note}"
         ));
     }
-    output.json(&serde_json::json!({ "cases": cases }));
+    for submission in &referred {
+        output.caution(format_args!("{submission} has a copy of content that a third party claims, and no case lists it; check who has received it"));
+    }
+    output.json(&serde_json::json!({ "cases": cases, "referred_copies": referred }));
     Ok(ExitCode::SUCCESS)
 }
 
@@ -254,26 +273,41 @@ fn tell_contractors(case: &CaseShown, output: &Output) {
 }
 
 /// A case, in lines.
-fn told(CaseShown { details, paused_deadlines, .. }: &CaseShown) -> String {
+fn told(CaseShown { details, paused_deadlines, matter, .. }: &CaseShown) -> String {
     let CaseDetails { case, concerned, notice, history, next, approvals, .. } = details;
     let mut text = format!(
         "  {} in {}, by {}: {}\n",
         case.ground,
         case.program,
         case.channel,
-        super::names::case(&case.state)
+        super::names::case(if matter.is_unacknowledged && case.state == "acknowledged" {
+            "received"
+        } else {
+            &case.state
+        })
     );
     let mut line = |words: std::fmt::Arguments<'_>| {
         // Writing into a string does not fail.
         let _written = writeln!(text, "{words}");
     };
-    for entry in history {
-        line(format_args!("  {}  {}", entry.at, super::names::case(&entry.state)));
+    for (position, entry) in history.iter().enumerate() {
+        match (position, &matter.received_on) {
+            (0, Some(day)) => {
+                line(format_args!("  {day:<20}  {}", super::names::case(&entry.state)))
+            }
+            (1, Some(_)) if entry.state == "acknowledged" => {
+                line(format_args!("  {}  taken up", entry.at))
+            }
+            _ => line(format_args!("  {}  {}", entry.at, super::names::case(&entry.state))),
+        }
     }
-    for told in times_of(details, paused_deadlines) {
+    for fact in reply::lines(matter) {
+        line(format_args!("  {fact}"));
+    }
+    for told in times_of(details, paused_deadlines, matter.received_on.is_some()) {
         line(format_args!("  {told}"));
     }
-    if concerned.is_empty() {
+    if concerned.is_empty() && matter.is_about_content {
         line(format_args!("  no affected content has been identified yet"));
     }
     for what in concerned {
@@ -325,10 +359,12 @@ fn told(CaseShown { details, paused_deadlines, .. }: &CaseShown) -> String {
 }
 
 /// Times that run or ran, and those that were made longer, a line each.
-fn times_of(details: &CaseDetails, paused: &[String]) -> Vec<String> {
+fn times_of(details: &CaseDetails, paused: &[String], is_entered: bool) -> Vec<String> {
     let mut lines = Vec::new();
     for clock in &details.clocks {
         let how = match (&clock.met, clock.overdue) {
+            // Only the day of a recorded message is known.
+            (Some(met), _) if is_entered => format!("met {}", met.split('T').next().unwrap_or(met)),
             (Some(met), _) => format!("met {met}"),
             (None, _) if paused.contains(&clock.name) => "paused by a legal hold".to_owned(),
             (None, true) => format!("OVERDUE since {}", clock.due),
@@ -482,6 +518,15 @@ fn step(arguments: &StepArguments, output: &Output) -> Result<ExitCode, Failure>
 CaseState::Upheld | CaseState::PartlyUpheld => format!("the contractor then has time for a counter-notice: nothing can be erased before {end}"),
 _ => format!("this starts a waiting period; counted from today, it ends at {end}"),
 });
+        }
+        if !lines.is_empty() {
+            let listed = client.case(arguments.case).await?.concerned;
+            let id_in = |line: &String| line.split(' ').next().unwrap_or_default().to_owned();
+            for dropped in &listed.iter().map(id_in).collect::<BTreeSet<_>>()
+                - &lines.iter().map(id_in).collect()
+            {
+                output.caution(format_args!("{dropped} leaves the case. Any legal hold on it stays; to narrow one, place a new hold and release the old one"));
+            }
         }
         let next = StepDecision { to, reason, statement, lines, evidence, ground };
         let body = next_step(&client, arguments.case, next).await?;

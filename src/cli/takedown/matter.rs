@@ -2,7 +2,7 @@
 
 use std::{path::PathBuf, process::ExitCode};
 
-use attestry_api::legal::matters::{DocumentInfo, DocumentMatches, DocumentRole};
+use attestry_api::legal::matters::{DocumentInfo, DocumentMatches, DocumentRole, MatchDetails};
 use attestry_client::Client;
 use attestry_service::legal::cases::check_document;
 use attestry_terminal::plain;
@@ -121,6 +121,30 @@ pub fn matches(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, F
     Ok(ExitCode::SUCCESS)
 }
 
+fn details_of(details: &MatchDetails) -> Vec<String> {
+    let more = if details.file_count > details.files.len() {
+        format!(" ({} in all)", details.file_count)
+    } else {
+        String::new()
+    };
+    let mut lines = vec![format!("files: {}{more}", details.files.join(", "))];
+    lines.extend(details.contractor.iter().map(|name| format!("contractor: {name}")));
+    for (label, names) in
+        [("employer or client", &details.employers), ("end client", &details.end_clients)]
+    {
+        lines.extend((!names.is_empty()).then(|| format!("{label}: {}", names.join("; "))));
+    }
+    lines.extend(details.comparison.iter().map(|it| match it.percent {
+        _ if it.is_identical => format!("{} is identical to {}", it.file, it.sample),
+        0 => "no text in common with a sample was found".to_owned(),
+        percent => format!("{} has about {percent}% of the text of {}", it.file, it.sample),
+    }));
+    lines.extend(
+        details.is_partly_compared.then(|| "some of its files could not be compared".to_owned()),
+    );
+    lines
+}
+
 fn show_matches(found: &DocumentMatches, output: &Output) {
     for name in &found.unreadable {
         output.caution(format_args!(
@@ -145,13 +169,20 @@ fn show_matches(found: &DocumentMatches, output: &Output) {
     let Some(results) = &found.results else {
         return output.line("the case has no name or sample to search for; use `attestry search`");
     };
+    if results.other.total > 0 {
+        output.line(format_args!(
+            "portal drafts and attachments that also match: {}",
+            results.other.total
+        ));
+    }
     let notes = |id: Uuid| {
         let reasons = found
             .leads
             .iter()
             .filter(|lead| lead.submissions.contains(&id))
             .map(|lead| format!("matches {}", lead.name));
-        found.titles.get(&id).cloned().into_iter().chain(reasons).collect()
+        let details = found.details.get(&id).into_iter().flat_map(details_of);
+        found.titles.get(&id).cloned().into_iter().chain(reasons).chain(details).collect()
     };
     search::show(results, &notes, output);
     search::show_names(&results.names, output);
@@ -172,6 +203,7 @@ pub fn exposure(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, 
             .map(|at| at.date_naive().to_string());
         let mut parts = vec![
             row.activity.words().1.to_owned(),
+            row.basis.words().1.to_lowercase(),
             format!("submissions: {}", row.submissions.len()),
             row.details(),
         ];
@@ -184,6 +216,7 @@ pub fn exposure(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, 
             parts.join("; ")
         )));
     }
+    output.line("this covers the programs that you may know of, and says nothing about any other");
     output.json(&serde_json::json!({ "exposure": rows }));
     Ok(ExitCode::SUCCESS)
 }

@@ -12,6 +12,7 @@ pub mod notice;
 pub mod own;
 mod progress;
 pub mod recipients;
+mod reply;
 pub mod search;
 
 use attestry_client::Client;

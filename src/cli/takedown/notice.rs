@@ -192,11 +192,17 @@ pub(super) fn fields(given: &[String]) -> Result<BTreeMap<String, String>, Failu
     Ok(fields)
 }
 
+/// Of a receipt at midnight, only the day is known.
+pub(super) fn history_line(entry: &attestry_api::legal::notices::CaseStateInfo) -> String {
+    let day = entry.at.strip_suffix("T00:00:00Z").filter(|_| entry.state == "received");
+    format!("  {:<20}  {}", day.unwrap_or(&entry.at), super::names::case(&entry.state))
+}
+
 fn tell(followed: &FollowedCaseInfo, output: &Output) {
     let case = &followed.case;
     output.heading(format_args!("case {}, {}", case.id, case.class));
     for entry in &case.history {
-        output.line(format_args!("  {}  {}", entry.at, super::names::case(&entry.state)));
+        output.line(history_line(entry));
     }
     if case.erased > 0 {
         output.line(format_args!("  erased: {}", case.erased));

@@ -74,7 +74,7 @@ fn tell(case: &OwnCaseInfo, output: &Output) {
         (true, false) => "  this case does not quarantine your submission",
     });
     for entry in &case.history {
-        output.line(format_args!("  {}  {}", entry.at, super::names::case(&entry.state)));
+        output.line(super::notice::history_line(entry));
     }
     tell_reasons(&case.reasons, output);
     tell_clocks(&case.clocks, output);

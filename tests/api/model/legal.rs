@@ -237,6 +237,14 @@ impl World {
         )
         .await
         .status(201);
+        let entries = json!({ "address": "1 Quay Street", "sent": { "what": "acknowledgment", "means": "letter" } });
+        server
+            .post(format!("/api/v1/cases/{id}/edits"))
+            .json(&entries)
+            .by(officer)
+            .send()
+            .await
+            .status(200);
         self.decide(Case { id, submission: at, file, is_objection: true }).await;
     }
 

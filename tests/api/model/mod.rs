@@ -3,6 +3,7 @@
 //! statuses, searches, packs, releases, e-mails and certificates agree with the facts.
 
 mod checks;
+mod claims;
 mod facts;
 mod leavers;
 mod legal;

@@ -31,11 +31,15 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
             let id = uuid::Uuid::new_v4();
             server.post("/api/v1/letters").json(&serde_json::json!({ "ground": "trade-secret", "claimant": id, "letter": "a".repeat(64), "request_id": id }))
         }
-        "POST /api/v1/cases/{id}/files" | "POST /api/v1/cases/{id}/matches" => server
+        "POST /api/v1/cases/{id}/files"
+        | "POST /api/v1/cases/{id}/matches"
+        | "POST /api/v1/cases/{id}/edits" => server
             .post(route[5..].replace("{id}", &world.matter(target).case.to_string()))
             .body("{}"),
         "GET /api/v1/cases/{id}/exposure"
         | "GET /api/v1/cases/{id}/progress"
+        | "GET /api/v1/cases/{id}/reply"
+        | "GET /api/v1/cases/{id}/reply.pdf"
         | "GET /api/v1/cases/{id}/certificate" => {
             server.get(route[4..].replace("{id}", &world.matter(target).case.to_string()))
         }

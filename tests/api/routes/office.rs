@@ -59,6 +59,7 @@ pub async fn form(
             let after = shown["case"]["after"].as_str().unwrap();
             format!("csrf_token={csrf}&after={after}&reason=not-shown&text=Nothing+shows+it.")
         }
+        "POST /cases/{id}/edits" => format!("csrf_token={csrf}&edit=yes"),
         "POST /cases/{id}/approval" => format!("approves={}", "ab".repeat(32)),
         // A withdrawal has no such time.
         "POST /cases/{id}/extension" => {

@@ -28,7 +28,7 @@ pub use cases::{
 pub use dossier::{Files, Work};
 pub use engine::stay_on_sqlite;
 pub use member::Member;
-pub use office::{approval, review, waiver};
+pub use office::{approval, official_under, review, waiver};
 pub use payload::{effort, manifest, withdrawal};
 pub use post::{MailServer, courier, courier_with};
 pub use receiver::Receiver;

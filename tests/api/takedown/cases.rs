@@ -81,6 +81,14 @@ async fn what_is_due_first_comes_first_and_what_is_closed_is_not_there() {
         let case = answer.status(201).json()["case"].as_str().unwrap().parse().unwrap();
         scene.reaches(case, "acknowledged").await;
         opened.push(case);
+        let sent = json!({ "sent": { "what": "acknowledgment", "means": "letter", "to": "Ada" } });
+        server
+            .post(format!("/api/v1/cases/{case}/edits"))
+            .json(&sent)
+            .by(first)
+            .send()
+            .await
+            .status(200);
     }
     let officer = server.service.key(first.thumbprint()).await.unwrap();
     let (board, has_more) = server.service.open_cases(&officer, 0).await.unwrap();

@@ -181,3 +181,22 @@ async fn an_upheld_claim_gets_a_certificate_whichever_case_erased_the_content() 
     officers.reaches(case, "closed").await;
     assert!(certificate(officers, case).await.contains("1 of 1 confirmed"));
 }
+
+#[tokio::test]
+async fn the_upload_of_a_refused_amendment_is_not_banned_with_the_claimed_work() {
+    let office = Office::on(Server::start().await).await;
+    let (scene, other) = (&office.scene, text(&[3_000..3_500, 4_000..4_500], WHOLE));
+    let claimed = submit(&office, &secret(WHOLE)).await.unwrap();
+    let unrelated = submit(&office, &other).await.unwrap();
+    let case = scene.decided_against(&[claimed.id.to_string()]).await;
+    let path = format!(
+        "/api/v1/submissions/{}/files/{}",
+        claimed.id,
+        attestry_proof::hash::Hash::of(&other)
+    );
+    scene.server.put(path).body(other).by(&scene.owner).send().await.status(201);
+    steps(&office, case, &[Step::new("remediating", "erasure-approved")]).await;
+    scene.reaches(case, "closed").await;
+    assert_banned(&office).await;
+    assert!(office.is_cleared(&unrelated).await);
+}

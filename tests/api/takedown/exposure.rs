@@ -9,8 +9,9 @@ use crate::api::{
     duplicates::{BRIEF, text},
     flags::Office,
     recipients::Taken,
+    reports::says,
     sessions::sign_in,
-    support::{Call, Member, Server, Work, purged, used},
+    support::{Call, Member, Server, Step, Work, new_id, purged, used},
 };
 
 const RELEASES: &str = "/api/v1/programs/pilot/releases";
@@ -74,7 +75,10 @@ async fn a_run_counts_only_for_what_its_lab_had_at_the_time() {
         assert_eq!(models, expected);
     }
     let text = certificate(officers, case).await;
-    assert!(text.contains("4 models trained") && !text.contains("clean-"), "{text}");
+    assert!(
+        text.contains("3 models trained on it; 1 model possibly") && !text.contains("clean-"),
+        "{text}"
+    );
 }
 
 #[tokio::test]
@@ -132,5 +136,95 @@ async fn a_copy_in_another_submission_is_exposure_too() {
     for words in ["1 recipient downloaded a copy", "1 model trained", "Heron", "any other program"]
     {
         assert!(text.contains(words), "{words} is not in {text}");
+    }
+}
+
+#[tokio::test]
+async fn a_model_counts_once_and_the_letter_tells_of_a_stored_copy() {
+    let office = Office::on(Server::start().await).await;
+    let (scene, secret) = (&office.scene, text(&[0..500, 1_000..1_500], u32::MAX));
+    let (server, owner) = (&scene.server, &scene.owner);
+    let admin = server.person(&["admin"], "ida@example.org").await;
+    let lab = server.person(&["consumer"], "lab@example.org").await;
+    let mut claimed = Uuid::nil();
+    for version in ["1", "2"] {
+        let work = Work::with_files(server, owner, [BRIEF, &[("a.txt", &secret)]]).await.unwrap();
+        work.attest(server, owner).await;
+        office.accept(&work, owner).await;
+        claimed = work.id;
+        let body = json!({ "version": version, "purpose": "training" });
+        let release = server.post(RELEASES).json(&body).by(&admin).send().await.status(201).json();
+        server.get(format!("{RELEASES}/{version}/content")).by(&lab).send().await.status(200);
+        train(server, &lab, &release, "Heron", BEFORE_DELETION, &[]).await;
+    }
+    let case = scene.objected_to(&[claimed.to_string()]).await;
+    let is_erased = async || (scene.state(case).await != "remediating").then_some(());
+    scene.until("the erasure", is_erased).await;
+    let text = certificate(scene, case).await;
+    assert!(text.contains("1 model trained"), "{text}");
+    let reply = server.get(format!("/api/v1/cases/{case}/reply")).by(&scene.first).send().await;
+    let draft = reply.status(200).json()["draft"].to_string();
+    assert!(draft.contains("in 1 submission outside this case"), "{draft}");
+}
+
+#[tokio::test]
+async fn a_copy_in_an_earlier_version_counts_for_the_releases_that_had_it() {
+    // Whether the copy is edited, and whether it is amended only after the claim.
+    for (nth, is_amended_late) in [(40, false), (40, true), (u32::MAX, false)] {
+        let office = Office::on(Server::start().await).await;
+        let (scene, words) = (&office.scene, [0..500, 1_000..1_500]);
+        let (server, owner, officer) = (&scene.server, &scene.owner, &scene.first);
+        let admin = server.person(&["admin"], "ida@example.org").await;
+        let lab = server.person(&["consumer"], "lab@example.org").await;
+        let submit = async |id, content: Vec<u8>| {
+            let work =
+                Work::under(id, server, owner, [BRIEF, &[("a.txt", &content)]]).await.unwrap();
+            work.attest(server, owner).await;
+            office.accept(&work, owner).await;
+            server.settle().await;
+        };
+        let deliver = async |version: &str, model| {
+            let body = json!({ "version": version, "purpose": "training" });
+            let release =
+                server.post(RELEASES).json(&body).by(&admin).send().await.status(201).json();
+            server.get(format!("{RELEASES}/{version}/content")).by(&lab).send().await.status(200);
+            train(server, &lab, &release, model, BEFORE_DELETION, &[]).await;
+        };
+        let (copy, claimed) = (new_id(), new_id());
+        let amend = async || {
+            submit(copy, text(&[5_000..5_500, 6_000..6_500], u32::MAX)).await;
+            deliver("2", "clean").await;
+        };
+        submit(copy, text(&words, nth)).await;
+        deliver("1", "Heron").await;
+        if !is_amended_late {
+            amend().await;
+        }
+        submit(claimed, text(&words, u32::MAX)).await;
+        let case = scene.decided_against(&[claimed.to_string()]).await;
+        server.settle().await;
+        if is_amended_late {
+            amend().await;
+        }
+        let check = async || {
+            let models = Vec::from_iter(
+                rows(scene, case, "trained").await.into_iter().map(|it| it["model"].clone()),
+            );
+            assert_eq!(models, ["Heron"], "{nth} {is_amended_late}");
+            let reply = server.get(format!("/api/v1/cases/{case}/reply")).by(officer).send().await;
+            let draft = reply.status(200).json()["draft"].to_string();
+            says(
+                &draft,
+                &["in 1 submission outside this case", "No legal hold preserves any copy"],
+            );
+        };
+        check().await;
+        server.step(officer, case, &Step::new("remediating", "erasure-approved")).await;
+        scene.reaches(case, "closed").await;
+        check().await;
+        says(&certificate(scene, case).await, &["1 model trained"]);
+        assert!(
+            !server.service.ledger().submission(copy).await.unwrap().unwrap().cleared.is_empty()
+        );
     }
 }

@@ -4,7 +4,8 @@ use attestry_proof::{
     hash::Hash,
     payload::{
         fields::SubmissionId,
-        hold::{HeldByQuery, HoldScope},
+        hold::{HeldByQuery, Hold, HoldScope},
+        key_event::MemberRole,
     },
 };
 use chrono::DateTime;
@@ -17,7 +18,10 @@ use crate::api::{
     clock::{DAY, wait},
     recipients::Taken,
     sessions::sign_in,
-    support::{Answer, Member, Server, Step, Work, case_step_arrived, fsck, hold, hold_release},
+    support::{
+        Answer, Draft, Member, Server, Step, Work, case_step_arrived, fsck, hold, hold_on,
+        hold_release, official_under,
+    },
 };
 
 /// The head of a program, for which there is no reader.
@@ -198,4 +202,44 @@ async fn the_pack_of_a_hold_has_matches_that_the_job_has_not_reached() {
     let pack = post(server, &officer, "/export", &form).await.status(200).body;
     let pack = zip::ZipArchive::new(std::io::Cursor::new(pack)).unwrap();
     assert!(pack.file_names().flatten().any(|name| name.contains(&later.id.to_string())));
+}
+
+#[tokio::test]
+async fn a_decision_can_narrow_the_hold_and_warns_of_unlisted_copies() {
+    let scene = Scene::new().await;
+    let Scene { server, owner, first, .. } = &scene;
+    let secret = crate::api::duplicates::text(&[0..500, 1_000..1_500], u32::MAX);
+    let (kept, dropped) =
+        (work(server, owner, "a.txt", &secret).await, work(server, owner, "b.txt", b"Other").await);
+    work(server, owner, "copy.txt", &secret).await;
+    let case =
+        scene.quarantined("trade-secret", &[kept.id.to_string(), dropped.id.to_string()]).await;
+    let body = Hold {
+        hold: SubmissionId(matter_id()),
+        program: "pilot".parse().unwrap(),
+        scope: hold_on(&[kept.id, dropped.id]),
+        matter: "A v. B".parse().unwrap(),
+        authority: format!("The notice (case {case})").parse().unwrap(),
+        custodians: Vec::new(),
+    };
+    let id = body.hold.0;
+    let payload = official_under(server, (MemberRole::Legal, "preservation"), body).to_bytes();
+    server.send(&Draft::new(first, id, payload, server.now()), first).await.status(201);
+    server.step(first, case, &Step::new("reviewing", "review-begun")).await;
+    index(server).await;
+    server.settle().await;
+
+    let after = server.case(first, case).await["case"]["after"].as_str().unwrap().to_owned();
+    let form =
+        format!("after={after}&reason=secret-shown&text=Theirs.&whole=yes&concerned={}", kept.id);
+    let path = format!("/cases/{case}/steps/upheld");
+    for (narrow, statements) in [("", 1), ("&narrow=yes", 3)] {
+        let signing =
+            text(post(server, first, &path, &format!("{form}{narrow}")).await.status(200));
+        assert_eq!(signing.matches("class=\"statement\"").count(), statements, "{signing}");
+        let steps =
+            ["Place a narrower legal hold", "Release the legal hold"].map(|it| signing.find(it));
+        assert!(narrow.is_empty() || (steps[0].is_some() && steps[0] < steps[1]), "{signing}");
+        assert!(signing.contains("have a copy of this content: 1"), "{signing}");
+    }
 }

@@ -45,17 +45,28 @@ async fn an_erasure_that_has_destroyed_only_the_keys_is_no_damage() {
     let (server, storehouse) = (&scene.server, Storehouse::of(&scene.server));
     let (whole, ..) = stuck(&scene).await;
     let before = storehouse.objects();
+    // Too large for a pack, so each has an object of its own to obstruct.
+    let [listed, replaced] = [0, 1].map(|byte| vec![byte; 3 << 19]);
     let partial = Work::attested(server, &scene.owner).await;
+    let (file, path) = (Hash::of(&listed), format!("/api/v1/submissions/{}/files", partial.id));
+    server.put(format!("{path}/{file}")).body(listed).by(&scene.owner).send().await.status(201);
+    let portal = crate::api::portal::Portal::new(server, "portal", &["create"]).await;
+    let draft = portal.prepare_with("job", "owner@example.org", replaced.clone()).await;
     for object in storehouse.objects().into_keys().filter(|path| !before.contains_key(path)) {
         obstruct(object.parent().unwrap());
     }
-    scene.objected_to(&[whole.id.to_string(), format!("{} {}", partial.id, partial.file())]).await;
     let vault = server.service.vault();
+
+    scene.objected_to(&[whole.id.to_string(), format!("{} {file}", partial.id)]).await;
+    // The same as when a portal replaces the file: no order records this deletion.
+    let draft = server.service.full_ledger().portal().portal_draft(draft).await.unwrap().unwrap();
+    vault.erase_files(draft.vault_id, &[Hash::of(&replaced)]).await.unwrap_err();
     let are_keys_gone = async || {
-        let is_file_gone = vault.hash_file(partial.id, partial.file()).await.is_err();
+        let is_file_gone = vault.hash_file(partial.id, file).await.is_err();
         (is_file_gone && vault.existing_key(whole.id).await.is_err()).then_some(())
     };
     scene.until("the keys are destroyed", are_keys_gone).await;
+    vault.finish_deletions().await.unwrap_err();
 
     let directory = stopped(scene.server).await;
     let storage = Storage::new(directory.path().join("data"), None);
@@ -63,6 +74,31 @@ async fn an_erasure_that_has_destroyed_only_the_keys_is_no_damage() {
     // The obstacles themselves cannot be listed.
     found.retain(|finding| !finding.starts_with("objects"));
     assert_eq!(found, [""; 0]);
+}
+
+#[tokio::test]
+async fn the_sweep_finishes_a_deletion_that_no_order_asks_for() {
+    crate::api::support::stay_on_sqlite();
+    let scene = Scene::new().await;
+    let (server, storehouse) = (&scene.server, Storehouse::of(&scene.server));
+    let (before, bytes) = (storehouse.objects(), vec![1; 3 << 19]);
+    let portal = crate::api::portal::Portal::new(server, "portal", &["create"]).await;
+    let draft = portal.prepare_with("job", "owner@example.org", bytes.clone()).await;
+    let draft = server.service.full_ledger().portal().portal_draft(draft).await.unwrap().unwrap();
+    let (vault, file) = (server.service.vault(), Hash::of(&bytes));
+    let object = vault.file_record(draft.vault_id, file).await.unwrap().unwrap().object.to_string();
+    let mut added = storehouse.objects().into_keys().filter(|path| !before.contains_key(path));
+    let part = added
+        .find(|path| path.to_string_lossy().replace('-', "").contains(&object.replace('-', "")))
+        .unwrap();
+    let obstacle = obstruct(part.parent().unwrap());
+    vault.erase_files(draft.vault_id, &[file]).await.unwrap_err();
+    assert!(part.exists());
+
+    fs::remove_file(obstacle).unwrap();
+    server.service.sweep().await.unwrap();
+    assert!(!part.exists());
+    assert!(!vault.content_of(draft.vault_id).await.unwrap().0.contains(&file));
 }
 
 #[tokio::test]

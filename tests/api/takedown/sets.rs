@@ -441,7 +441,7 @@ async fn only_a_pack_for_legal_has_a_held_draft_whose_erasure_is_ordered() {
     assert!(!has_draft(&held, "auditor").await && has_draft(&person, "contractor").await);
     scene.objected_to(&lines(&[work.id])).await;
     server.service.follow_cases().await.unwrap();
-    export(&person, "contractor").await.status(400);
+    assert!(!has_draft(&person, "contractor").await);
     assert!(!has_draft(&held, "auditor").await && has_draft(&held, "legal").await);
 }
 

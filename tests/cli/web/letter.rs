@@ -59,7 +59,7 @@ async fn submissions(server: &Server) -> BTreeSet<Uuid> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_letter_is_answered_in_six_pages_and_fourteen_clicks() {
+async fn a_letter_is_answered_and_the_reply_sent_in_four_pages_and_twenty_clicks() {
     let server = clock::start().await;
     let theirs = submissions(&server).await;
     let folder = tempfile::tempdir().unwrap();
@@ -119,6 +119,12 @@ async fn a_letter_is_answered_in_six_pages_and_fourteen_clicks() {
         assert_eq!(server.service.ledger().legal().matters_on(*id).await.unwrap().holds, 1);
     }
     browser.click("#exclusion button");
+    shows("Are these the same organization?");
+    site.is_sound("letter-question");
+    browser.click("form:has([name=other][value='Halvorsen Dental']) button[value=unrelated]");
+    browser.wait("return document.querySelectorAll('#action form').length === 1");
+    browser.click("#action button[value=same]");
+    browser.wait("return document.querySelector('dialog[open]') === null");
     shows("Excluded");
     let page = site.path();
     site.press(".top form[action='/sign-out'] button", START);
@@ -142,6 +148,15 @@ async fn a_letter_is_answered_in_six_pages_and_fourteen_clicks() {
         .await;
     shows("Download certificate of erasure");
     site.is_sound("letter-erased");
+    browser.click("#edit-reply");
+    browser.wait("return document.getElementById('reply-form') !== null");
+    browser.write("#address", "Vane & Orr, 1 Quay Street");
+    let described = theirs.first().unwrap();
+    browser.write(&format!("#description-{described}"), "Route plan for the northern depots");
+    browser.write(&format!("#exhibit-{described}"), "Exhibit A");
+    site.is_sound("letter-reply");
+    browser.click("#reply-form button");
+    shows("Route plan for the northern depots");
     fs::create_dir(path("saved")).unwrap();
     browser.devtools(
         "Browser.setDownloadBehavior",
@@ -156,15 +171,28 @@ async fn a_letter_is_answered_in_six_pages_and_fourteen_clicks() {
     browser.wait(
         "return document.querySelector('#package .export-progress:not([hidden]) progress')?.value === 1",
     );
+    browser.click("#with-package");
+    browser.click("#sent-form button");
+    browser.wait("return document.getElementById('sent-list') !== null");
+    site.is_sound("letter-sent");
     let [pages, clicks] = ["pages", "clicks"]
         .map(|name| browser.run(&format!("return Number(localStorage.{name})")).as_u64().unwrap());
     println!("{pages} pages, {clicks} clicks");
     assert!(
-        (1..=6).contains(&pages) && (1..=14).contains(&clicks),
+        (1..=4).contains(&pages) && (1..=20).contains(&clicks),
         "{pages} pages, {clicks} clicks"
     );
     let package = fs::read(saved).unwrap();
     assert_verifies(&server, &package).await;
+    let matter = &server.case(&lena, case).await["matter"];
+    assert_eq!(matter["sent"][0]["package"], attestry_proof::hash::Hash::of(&package).to_hex());
+    assert_eq!(matter["awaiting_message"], json!([]));
+    let response = text_of(&unzipped(&package)["matter/response.pdf"]);
+    for words in
+        ["1 Quay Street", "We have erased 3 submissions", "Route plan for the northern depots"]
+    {
+        assert!(response.contains(words), "{words} is not in {response}");
+    }
     assert!(
         text_of(&unzipped(&package)["matter/certificate.pdf"]).contains("Erased 3 submissions")
     );

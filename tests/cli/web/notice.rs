@@ -263,7 +263,7 @@ fn officers_read_it(scene: &Scene, site: &Site, case: &str) {
     site.is_sound("cases");
     let title = "Illegal content: notice under the Digital Services Act";
     site.press(&format!("a[href='/cases/{case}']"), title);
-    assert_eq!(site.words().matches(HOSTILE).count(), 10, "{}", site.words());
+    assert_eq!(site.words().matches(HOSTILE).count(), 11, "{}", site.words());
     site.is_sound("office-case");
     let saved = "return fetch(document.querySelector('a[download]').href).then(async it =>\
                  [it.status, it.headers.get('content-disposition'), await it.text()])";

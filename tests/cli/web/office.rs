@@ -50,7 +50,12 @@ fn withdrawn(scene: &Scene, submission: &str) -> String {
 }
 
 fn step(site: &Site, to: &str, title: &str) {
-    site.press(&format!("main a[href$='/steps/{to}']"), title);
+    let link = format!("main a[href$='/steps/{to}']");
+    site.browser.run(&format!(
+        "document.querySelector({}).closest('details')?.toggleAttribute('open', true)",
+        json!(link)
+    ));
+    site.press(&link, title);
     site.browser.click("input[name=reason]");
 }
 
@@ -68,8 +73,7 @@ fn more_time_is_taken_once(site: &Site, scene: &Scene) {
     });
     site.go(&format!("/cases/{case}"));
     site.shows(ERASURE);
-    site.browser.click("details.more > summary");
-    // A letter without an address: nobody but the officer can tell them.
+    site.browser.click(".clocks details.more > summary"); // A letter without an address: nobody but the officer can tell them.
     assert!(site.words().contains("Notify them of your reason yourself"), "{}", site.words());
     site.browser.write("#longer-answer", HOSTILE);
     site.is_sound("office-longer");
@@ -149,6 +153,7 @@ fn two_officers_decide_a_case_and_nobody_alone() {
     site.browser.write("#text", HOSTILE);
     nothing_typed_is_lost(&site, &scene);
     sign(&site, WITHDRAWAL);
+    site.browser.click("#history > summary");
     assert!(site.words().contains(HOSTILE), "{}", site.words());
 
     // Whoever decided cannot destroy alone, and what was typed stays.

@@ -122,6 +122,9 @@ pub struct CaseShown {
     /// For each next state that starts a waiting period: when that would end, if the step were taken now.
     #[serde(default)]
     pub waiting_periods: std::collections::BTreeMap<String, String>,
+    /// Its owner, its file and its certificate.
+    #[serde(default)]
+    pub matter: super::case_file::MatterInfo,
 }
 
 /// A case's list as the service has kept it.

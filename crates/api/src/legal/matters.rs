@@ -98,6 +98,32 @@ pub struct Lead {
     pub has_more: bool,
 }
 
+/// What an officer needs to judge a match.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
+pub struct MatchDetails {
+    /// The first few paths.
+    pub files: Vec<String>,
+    pub file_count: usize,
+    pub contractor: Option<String>,
+    /// The employers and clients that the contractor declared.
+    pub employers: Vec<String>,
+    pub end_clients: Vec<String>,
+    /// The file that is closest to one of the claimant's samples.
+    pub comparison: Option<Comparison>,
+    /// Whether some files could not be compared.
+    pub is_partly_compared: bool,
+}
+
+/// How close a file is to a sample.
+#[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
+pub struct Comparison {
+    pub sample: String,
+    pub file: String,
+    /// An estimate of how many of the sample's three-word sequences the file has.
+    pub percent: u8,
+    pub is_identical: bool,
+}
+
 /// What the documents of a case match.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct DocumentMatches {
@@ -105,6 +131,8 @@ pub struct DocumentMatches {
     /// The documents that could not be read, or only in part.
     pub unreadable: Vec<String>,
     pub titles: BTreeMap<Uuid, String>,
+    #[serde(default)]
+    pub details: BTreeMap<Uuid, MatchDetails>,
     /// The results of all leads together; absent without a lead.
     pub results: Option<ContentSearchAnswer>,
 }
@@ -173,14 +201,46 @@ impl Deletion {
     }
 }
 
+/// How the service knows of a contact, from the most certain to the least.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema,
+)]
+#[serde(rename_all = "kebab-case")]
+pub enum Basis {
+    /// The service itself sent or showed the content.
+    #[default]
+    Logged,
+    /// A recipient signed a report of it.
+    Reported,
+    /// The records do not rule it out, as after an interrupted download.
+    Possible,
+}
+
+impl Basis {
+    /// Its code, and its English label.
+    #[must_use]
+    pub const fn words(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Logged => ("logged", "Logged"),
+            Self::Reported => ("reported", "Reported"),
+            Self::Possible => ("possible", "Only possible"),
+        }
+    }
+}
+
 /// One party's contacts of one kind with the content of a case.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct ExposureRow {
     pub activity: Activity,
+    #[serde(default)]
+    pub basis: Basis,
     /// The name, or else the key ID.
     pub who: String,
     /// Empty for an outside provider.
     pub roles: Vec<String>,
+    /// The key ID of the recipient of a release that the row is about.
+    #[serde(default)]
+    pub recipient: Option<String>,
     /// Program and version.
     pub release: Option<String>,
     pub model: Option<String>,

@@ -1,5 +1,7 @@
 //! Takedown cases, legal holds, retention, search and erasure.
 
+#[doc(hidden)]
+pub mod case_file;
 pub mod cases;
 pub mod holds;
 #[doc(hidden)]

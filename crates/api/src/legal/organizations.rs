@@ -14,6 +14,9 @@ pub struct OrganizationInfo {
     pub aliases: Vec<String>,
     pub former_names: Vec<String>,
     pub subsidiaries: Vec<String>,
+    /// Similar names that an officer has said are those of other organizations.
+    #[serde(default)]
+    pub unrelated: Vec<String>,
     /// Whether this record excludes it.
     pub excluded: bool,
     /// Whether it is excluded in the caller's program, be it through a parent company or by `operations`.
@@ -51,6 +54,12 @@ pub struct OrganizationChange {
     pub former_names: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub subsidiaries: Vec<String>,
+    /// Names of the same organization. A record under such a name is merged into this one.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub same: Vec<String>,
+    /// Similar names of other organizations. Its exclusion does not cover them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unrelated: Vec<String>,
     /// Excludes it, or lifts its exclusion. Without a value, that stays as it is.
     pub excluded: Option<bool>,
     pub edit: OrganizationEdit,
@@ -83,8 +92,29 @@ pub struct OrganizationsChanged {
     /// Up to 100 submissions that were done for those of them that are excluded. Each is logged as viewed.
     pub matches: Vec<ExcludedWork>,
     pub matches_total: u64,
-    /// Declared names that resemble one of the first 10 excluded names, and are not excluded.
+    /// The names in `open` that are not excluded.
     pub similar: Vec<String>,
+    /// The open questions about the organizations that were saved.
+    #[serde(default)]
+    pub open: NameQuestions,
+}
+
+/// Whether a name is that of a recorded organization. Answer with `same` or `unrelated` in a change to the organization.
+#[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
+pub struct NameQuestion {
+    pub organization: String,
+    /// A name that a contractor declared, or that of another record.
+    pub name: String,
+    /// Whether work for that name is excluded meanwhile.
+    pub is_excluded: bool,
+}
+
+/// The questions that no officer has answered.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
+pub struct NameQuestions {
+    pub questions: Vec<NameQuestion>,
+    /// How many excluded organizations were not compared, or only in part, because a request compares at most 50 names.
+    pub not_compared: usize,
 }
 
 /// What a device needs to test a name against the exclusions without sending it.

@@ -71,6 +71,7 @@ pub struct Summary {
     abridged: usize,
     /// Submissions that are left out because they cannot be read.
     unreadable: Vec<String>,
+    refers_to_response: bool,
 }
 
 impl Summary {
@@ -91,6 +92,7 @@ impl Summary {
             statuses: BTreeMap::new(),
             abridged: 0,
             unreadable: Vec::new(),
+            refers_to_response: false,
         })
     }
 
@@ -101,7 +103,10 @@ impl Summary {
     pub fn add(&mut self, dossier: &Dossier, people: &People) -> std::io::Result<()> {
         self.count += 1;
         self.abridged += usize::from(dossier.omits_versions());
-        let (id, row) = (dossier.index.subject.to_string(), report::row(dossier, people));
+        let (id, mut row) = (dossier.index.subject.to_string(), report::row(dossier, people));
+        if self.refers_to_response {
+            "See matter/response.pdf".clone_into(&mut row.received_by);
+        }
         let Row { title, attested_by, attested_at, review, received_by, status, delivered } = &row;
         let number = self.count.to_string();
         let cells =
@@ -112,6 +117,12 @@ impl Summary {
             self.rows.push((id, row));
         }
         Ok(())
+    }
+
+    /// Leaves the recipients and the details to the response of a claimant's package.
+    #[doc(hidden)]
+    pub const fn refer_to_response(&mut self) {
+        self.refers_to_response = true;
     }
 
     /// Notes a submission that is left out, because it cannot be read.
@@ -303,7 +314,7 @@ fn submissions(document: &mut Document, summary: &Summary) {
     if summary.count > summary.rows.len() {
         document.paragraph(&format!("submissions.csv lists all {} submissions.", summary.count));
     }
-    if summary.count > DETAILED_MAX {
+    if summary.count > DETAILED_MAX && !summary.refers_to_response {
         document.note(&format!(
             "The answers, clauses and chain of custody of each submission are in submissions/. \
              To have them printed, export up to {DETAILED_MAX} submissions at a time."

@@ -58,7 +58,7 @@ let extent = found.quarantined_files.get(id).map_or_else(|| Cell::text("The whol
 let cell = Cell::text("Only these files. What this certificate says of recipients and exposure applies to them alone.");
 files.iter().fold(cell, |cell, file| cell.and_digest("SHA-256", file.to_string()))
 });
-[Cell::digest(id.to_string()), extent]
+[found.described(*id), extent]
 }).collect();
     document.table(Table {
         summary: "The quarantined submissions",

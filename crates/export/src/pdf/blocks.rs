@@ -93,6 +93,15 @@ impl Document {
         self.spans(&marked(text, BODY, STRONG));
     }
 
+    /// A paragraph that someone typed: its asterisks mark nothing, and its lines stay apart.
+    pub fn typed(&mut self, text: &str) {
+        let part = self.sheets.part(Sheets::ROOT, Role::Paragraph);
+        for line in text.lines().filter(|line| !line.trim().is_empty()) {
+            self.flow(part, LEFT, WIDTH, &[Span::new(line, BODY)]);
+        }
+        self.sheets.y += 9.0;
+    }
+
     /// A paragraph that stands back.
     pub fn note(&mut self, text: &str) {
         self.spans(&marked(text, NOTE, Style { face: Face::Strong, ..NOTE }));

@@ -61,6 +61,7 @@ fn the_shipped_file_has_the_grounds_and_forms_that_are_promised() {
             "dmca-notice",
             "dsa-notice",
             "gdpr-erasure",
+            "gdpr-access",
             "ccpa-deletion",
             "trade-secret",
             "withdrawal",
@@ -130,7 +131,8 @@ fn what_is_needed_to_get_to_a_decision_is_the_same_for_a_part() {
             leads.map(|t| (&*t.needs, &*t.reasons)).collect()
         };
         assert_eq!(decisions(State::Upheld), decisions(State::PartlyUpheld));
-        assert_eq!(decisions(State::Upheld).len(), 1);
+        // A request for access has no content to review.
+        assert_eq!(decisions(State::Upheld).len(), usize::from(ground.as_str() != "gdpr-access"));
     }
 }
 

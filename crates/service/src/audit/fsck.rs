@@ -123,7 +123,7 @@ pub async fn check(
         lineage,
         note_key: None,
         recorded: Default::default(),
-        recorded_before_signing: Vec::new(),
+        recorded_without_row: Vec::new(),
         erasures: Default::default(),
     };
     check.integrity().await;
@@ -161,8 +161,9 @@ struct Check<'a> {
         uuid::Uuid,
         std::collections::VecDeque<(i64, attestry_proof::payload::Payload)>,
     >,
-    /// The submissions with a second reading or an end client. Their contractors may never have signed them.
-    recorded_before_signing: Vec<uuid::Uuid>,
+    /// What typed records are about without needing a submission's row: cases, and the submissions with a second reading or
+    /// an end client, which their contractors may never have signed.
+    recorded_without_row: Vec<uuid::Uuid>,
     erasures: interrupted::Erasures,
 }
 

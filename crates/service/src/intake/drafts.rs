@@ -168,6 +168,12 @@ impl IntakeService {
                 break;
             }
         }
+        if let Err(error) = self.kernel.vault.finish_deletions().await {
+            setback::note(
+                "the deletion of a file could not be finished",
+                &ServiceError::from(error),
+            );
+        }
         self.kernel.ledger.drop_expired(now).await?;
         Ok(swept)
     }

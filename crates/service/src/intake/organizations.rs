@@ -10,8 +10,8 @@ use std::{
 
 use attestry_api::legal::organizations::ExclusionDigests;
 use attestry_drafting::organizations::{
-    LEGAL_FORMS, QUALIFIERS, SEPARATORS, UNSPACED_FORMS, declared_keys, exclusion_digest, keys,
-    keys_with_any_form,
+    LEGAL_FORMS, QUALIFIERS, SEPARATORS, UNSPACED_FORMS, declared_keys, exclusion_digest,
+    have_different_forms, is_same_spelling, keys, keys_with_any_form, without_names,
 };
 use attestry_proof::{
     record::{Organization, OrganizationChanges},
@@ -33,10 +33,13 @@ use crate::{
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Directory {
     by_name: BTreeMap<String, Organization>,
-    /// The name of the organization that has each key among its own names.
-    by_key: HashMap<String, String>,
-    /// The same with the keys of bare names, which organizations that an earlier release recorded may share.
-    by_bare_key: HashMap<String, String>,
+    /// The organizations that have each key among their own names, in any legal form.
+    by_key: HashMap<String, BTreeSet<String>>,
+}
+
+/// Whether an officer has said that this name is not the organization's.
+pub(crate) fn is_unrelated(organization: &Organization, name: &str) -> bool {
+    organization.unrelated.iter().any(|it| is_same_spelling(it, name))
 }
 
 impl Directory {
@@ -44,18 +47,33 @@ impl Directory {
         self.by_name.values()
     }
 
-    /// The organization that has this name, alias or former name, in any legal form.
-    pub(crate) fn find(&self, name: &str) -> Option<&Organization> {
-        self.find_by_key(name).or_else(|| {
-            keys_with_any_form(name).iter().find_map(|key| {
-                self.by_name.get(self.by_key.get(key).or_else(|| self.by_bare_key.get(key))?)
-            })
-        })
+    /// The organizations that have this name, alias or former name in any legal form, unless an officer has told them apart.
+    pub(crate) fn related(&self, name: &str) -> Vec<&Organization> {
+        let names = BTreeSet::from_iter(
+            keys_with_any_form(name).iter().filter_map(|key| self.by_key.get(key)).flatten(),
+        );
+        names
+            .into_iter()
+            .filter_map(|it| self.by_name.get(it))
+            .filter(|it| !is_unrelated(it, name))
+            .collect()
     }
 
-    /// The organization that has a name, alias or former name with the same key.
-    pub(crate) fn find_by_key(&self, name: &str) -> Option<&Organization> {
-        keys(name).iter().find_map(|key| self.by_name.get(self.by_key.get(key)?))
+    /// The organizations that an officer who types this name can mean. One with another legal form is not among them.
+    pub(crate) fn called(&self, name: &str) -> Vec<&Organization> {
+        let (key, any_form) = (keys(name), keys_with_any_form(name));
+        let tests: [&dyn Fn(&str) -> bool; 3] = [
+            &|own| is_same_spelling(own, name),
+            &|own| !have_different_forms(own, name) && !keys(own).is_disjoint(&key),
+            &|own| {
+                !have_different_forms(own, name) && !keys_with_any_form(own).is_disjoint(&any_form)
+            },
+        ];
+        let related = self.related(name);
+        let mut closest = tests.iter().map(|test| {
+            Vec::from_iter(related.iter().copied().filter(|it| it.own_names().any(test)))
+        });
+        closest.find(|found| !found.is_empty()).unwrap_or_default()
     }
 
     pub(crate) fn get(&self, name: &str) -> Option<&Organization> {
@@ -65,20 +83,15 @@ impl Directory {
     pub(crate) fn remove(&mut self, name: &str) {
         let removed = self.by_name.remove(name);
         for key in removed.iter().flat_map(Organization::own_names).flat_map(keys_with_any_form) {
-            for owners in [&mut self.by_key, &mut self.by_bare_key] {
-                // A name may have moved to an organization that was saved first.
-                if owners.get(&key).is_some_and(|owner| owner == name) {
-                    owners.remove(&key);
-                }
-            }
+            self.by_key.entry(key).or_default().remove(name);
         }
     }
 
     pub(crate) fn save(&mut self, organization: Organization) {
         self.remove(&organization.name);
-        let entry = |key: String| (key, organization.name.clone());
-        self.by_key.extend(organization.own_names().flat_map(keys).map(entry));
-        self.by_bare_key.extend(organization.own_names().flat_map(keys_with_any_form).map(entry));
+        for key in organization.own_names().flat_map(keys_with_any_form) {
+            self.by_key.entry(key).or_default().insert(organization.name.clone());
+        }
         self.by_name.insert(organization.name.clone(), organization);
     }
 }
@@ -117,7 +130,7 @@ impl Registry {
         let (mut open, mut found) = (Vec::from_iter(names), BTreeSet::new());
         while let Some(name) = open.pop() {
             let organizations =
-                self.applying(program).filter_map(|(_, directory)| directory.find(name));
+                self.applying(program).flat_map(|(_, directory)| directory.related(name));
             open.extend(
                 organizations.flat_map(Organization::all_names).filter(|name| found.insert(*name)),
             );
@@ -145,7 +158,39 @@ impl Registry {
 
     /// Whether work for this employer or client is excluded in a program.
     pub(crate) fn excludes(&self, program: &str, answer: &str) -> bool {
-        !declared_keys(answer).is_disjoint(self.excluded_keys(program))
+        let declared = declared_keys(answer);
+        if declared.is_disjoint(self.excluded_keys(program)) {
+            return false;
+        }
+        if without_names(answer, self.unrelated_names(program)) == answer {
+            return true;
+        }
+        let all = self.applying(program).flat_map(|(_, directory)| directory.all());
+        all.filter(|it| it.excluded).any(|it| {
+            let declared =
+                declared_keys(&without_names(answer, it.unrelated.iter().map(String::as_str)));
+            self.names_of(program, std::iter::once(it.name.as_str()))
+                .into_iter()
+                .flat_map(keys_with_any_form)
+                .any(|key| declared.contains(&key))
+        })
+    }
+
+    /// The names that officers have told apart from an organization.
+    pub(crate) fn unrelated_names<'a>(&'a self, program: &'a str) -> impl Iterator<Item = &'a str> {
+        self.applying(program)
+            .flat_map(|(_, directory)| directory.all())
+            .flat_map(|it| &it.unrelated)
+            .map(String::as_str)
+    }
+
+    /// The excluded keys that also belong to a name which is not excluded.
+    pub(crate) fn shared_keys(&self, program: &str) -> BTreeSet<String> {
+        let allowed = self.unrelated_names(program).filter(|name| !self.excludes(program, name));
+        allowed
+            .flat_map(declared_keys)
+            .filter(|key| self.excluded_keys(program).contains(key))
+            .collect()
     }
 }
 
@@ -185,7 +230,9 @@ impl IntakeService {
         let salt: [u8; 16] = self.kernel.random();
         let salt = hex::encode(salt);
         let registry = self.registry().await?;
-        let excluded = registry.excluded_keys(&caller.program);
+        // A device cannot tell two legal forms apart, so the service alone tests those names.
+        let excluded =
+            registry.excluded_keys(&caller.program) - &registry.shared_keys(&caller.program);
         let mut digests = Vec::from_iter(excluded.iter().map(|key| exclusion_digest(&salt, key)));
         // The order of the keys would tell their first letters.
         digests.sort_unstable();

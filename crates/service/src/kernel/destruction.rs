@@ -146,6 +146,9 @@ impl Destroyer<'_> {
         id: Uuid,
         files: &[Hash],
     ) -> Result<(), ServiceError> {
+        if files.is_empty() {
+            return Ok(());
+        }
         let draft = self.unheld_draft(id).await?;
         Ok(self.vault.erase_files(draft.vault_id, files).await?)
     }

@@ -149,15 +149,32 @@ impl Kernel {
         key: &KeyRecord,
         others: HashSet<Thumbprint>,
     ) -> Result<bool, ServiceError> {
-        let mut people = BTreeSet::new();
+        Ok(self.are_among(&[key], others).await?[0])
+    }
+
+    /// The same for several keys, which reads the others' addresses only once.
+    pub(crate) async fn are_among(
+        &self,
+        keys: &[&KeyRecord],
+        others: HashSet<Thumbprint>,
+    ) -> Result<Vec<bool>, ServiceError> {
+        let (mut people, mut found) = (BTreeSet::new(), vec![false; keys.len()]);
         for other in others {
             let other = self.key(other).await?;
-            if are_linked(key, &other) {
-                return Ok(true);
+            for (key, is_among) in keys.iter().zip(&mut found) {
+                *is_among |= are_linked(key, &other);
             }
             people.extend(other.person);
         }
-        let Some(own) = self.mailbox_of(key).await? else { return Ok(false) };
+        let mut mailboxes = Vec::new();
+        for (position, key) in keys.iter().enumerate() {
+            if !found[position] {
+                mailboxes.extend(self.mailbox_of(key).await?.map(|it| (position, it)));
+            }
+        }
+        if mailboxes.is_empty() {
+            return Ok(found);
+        }
         let mut addresses: Vec<Address> = Vec::new();
 
         self.vault.remember_keys(&people).await?;
@@ -171,7 +188,11 @@ impl Kernel {
         for person in people {
             addresses.extend(self.profile_of(person).await?);
         }
-        Ok(addresses.iter().any(|it| stored_mailbox(&it.email) == own))
+        let theirs = Vec::from_iter(addresses.iter().map(|it| stored_mailbox(&it.email)));
+        for (position, own) in mailboxes {
+            found[position] = theirs.contains(&own);
+        }
+        Ok(found)
     }
 
     /// Whether two keys are known to belong to different people. An unknown holder could be anyone.

@@ -42,8 +42,6 @@ use crate::{
 
 /// Most holds of one answer.
 const HOLDS_MAX: u32 = 50;
-/// Submissions of a case whose holds are listed with it.
-const CONCERNED_MAX: u32 = 200;
 /// How a hold on what a person has begins, in place of keywords.
 const KEPT_BY: &str = "everything the key ";
 
@@ -311,10 +309,8 @@ impl LegalService {
         with_released: bool,
     ) -> Result<Vec<HoldTold>, ServiceError> {
         self.case_for(caller, case).await?;
-        let (legal, mut ids) = (self.kernel.ledger.legal(), BTreeSet::new());
-        for concerned in legal.concerned(case, None, CONCERNED_MAX).await? {
-            ids.extend(legal.holds_about(concerned.submission).await?);
-        }
+        let legal = self.kernel.ledger.legal();
+        let mut ids = BTreeSet::from_iter(legal.holds_about_case(case).await?);
         for record in legal.holds_in(&caller.program, LeafIndex(u64::MAX), HOLDS_MAX).await? {
             if record.released.is_none()
                 && let Some(said) = self.said_of(&record).await?

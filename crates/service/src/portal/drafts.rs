@@ -239,22 +239,19 @@ impl PortalService {
             return Ok(Put::Unchanged);
         }
         Box::pin(self.legal.hold_matches_among(&[known.id], std::time::Duration::MAX)).await?;
-        let uploaded = before.as_ref().map(Content::digests).unwrap_or_default();
-        // The originals were uploaded for one contractor. They go first, so that a crash cannot pass them on.
-        if known.person != Some(person) && !uploaded.is_empty() {
-            self.kernel.destroyer().replaced_originals(known.id, &uploaded).await?;
-        }
+        let mut dropped = before.as_ref().map(Content::digests).unwrap_or_default();
+        // The originals were uploaded for one contractor, so readdressing drops them all.
+        let kept = content.digests();
+        dropped.retain(|file| known.person != Some(person) || !kept.contains(file));
+        // They go first, so that a crash can neither pass them on nor leave them unlisted.
+        self.kernel.destroyer().replaced_originals(known.id, &dropped).await?;
         let bound = Content::bound(known.id);
         let sealed = self.notifications.seal_beside(known.vault_id, &bound, content).await?;
         if !self.kernel.ledger.portal().change_draft(known.id, person, &sealed).await? {
             return Err(ServiceError::OnHold { submission: known.id });
         }
-        let (kept, mut dropped) = (content.digests(), uploaded);
-        // After readdressing, this catches a file that arrived meanwhile.
-        dropped.retain(|file| known.person != Some(person) || !kept.contains(file));
-        if !dropped.is_empty() {
-            self.kernel.destroyer().replaced_originals(known.id, &dropped).await?;
-        }
+        // This catches a file that arrived meanwhile.
+        self.kernel.destroyer().replaced_originals(known.id, &dropped).await?;
         Ok(Put::Updated)
     }
 

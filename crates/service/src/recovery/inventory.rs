@@ -54,13 +54,14 @@ pub static KINDS: &[Kind] = &[
     },
     Kind {
         fate: Fate::Check,
-        name: "Takedown notices and cases, with their steps, counter-notices, deadlines, deletion requests and \
-            certificates",
+        name: "Takedown notices and cases, with their steps, counter-notices, deadlines, deletion requests, \
+            certificates and replies",
         tables: "cases case_answers case_approvals case_duplicates case_extensions case_history case_leads \
             case_links case_marks case_recipients case_spans case_submissions counter_notices \
-            deferred_copies notice_alerts notice_routes recipient_notices spared_releases unstated_files",
+            deferred_copies notice_alerts notice_routes recipient_notices spared_releases unanswered_cases \
+            unstated_files",
         entries: "case-opened case-moved case-answer case-searched case-step case-approval case-extension \
-            counter-notice",
+            counter-notice case",
     },
     Kind {
         fate: Fate::Check,
@@ -179,7 +180,7 @@ pub static KINDS: &[Kind] = &[
         fate: Fate::Handled,
         name: "The log itself, and the service's bookkeeping",
         tables: "entries payloads batches head tiles newest_pack status_checks client_versions unconverted \
-            replica_journals replica_queue replica_state",
+            deliveries delivered_members file_deletions replica_journals replica_queue replica_state",
         entries: "genesis",
     },
 ];

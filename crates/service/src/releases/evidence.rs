@@ -50,6 +50,8 @@ pub struct Begun {
 pub struct Download {
     pub(super) release: ReleaseTold,
     pub(super) snapshot: Snapshot,
+    /// The position of its access record.
+    pub(super) index: LeafIndex,
     /// Who takes it.
     pub(super) by: Thumbprint,
     /// The member after which it begins.
@@ -148,13 +150,14 @@ impl ReleasesService {
         let (id, holder) = (release.record.id, caller.key.thumbprint());
         let taken = Effect::Consumer(ConsumerChange::TookAlong { release: id, holder });
         Box::pin(self.journal_members(&release)).await?;
-        self.kernel.state_sealed(subject, &payload, (vec![], vec![taken])).await?;
+        let logged = self.kernel.state_sealed(subject, &payload, (vec![], vec![taken])).await?;
         let snapshot = self.position_for(&release.record).await?;
         let by = caller.key.thumbprint();
         let (is_by_link, is_for_plain_tools) = (false, false);
         Ok(Download {
             release,
             snapshot,
+            index: logged.index,
             by,
             after,
             again: Vec::new(),

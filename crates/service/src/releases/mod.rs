@@ -6,9 +6,11 @@ pub(crate) mod availability;
 #[doc(hidden)]
 pub mod contents;
 mod create;
+mod delivery;
 mod evidence;
 mod facade;
 pub(crate) mod facts;
+pub(crate) mod history;
 mod links;
 mod lost;
 mod misuse;

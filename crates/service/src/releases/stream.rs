@@ -27,6 +27,7 @@ use uuid::Uuid;
 
 use super::{
     MEMBERS_PER_PAGE, ReleasesService,
+    delivery::{DeliveryRecord, MEMBERS_PER_RECORD},
     evidence::{Download, Proven},
 };
 use crate::{
@@ -52,16 +53,31 @@ impl ReleasesService {
             if download.is_by_link { &self.kernel.link_streams } else { &self.kernel.streams };
         pieces::send(turns.clone(), move |sink| {
             let mut archive = Archive { builder: Builder::new(sink), runtime };
-            self.write_release(&download, &mut archive)?;
-            archive.builder.into_inner()?.flush()
+            let mut delivery = DeliveryRecord::new(&self, &download);
+            self.write_release(&download, &mut delivery, &mut archive)?;
+            archive.builder.into_inner()?.flush()?;
+            archive.runtime.block_on(delivery.finish());
+            Ok(())
         })
     }
 
     fn write_release(
         &self,
         download: &Download,
+        delivery: &mut DeliveryRecord<'_>,
         archive: &mut Archive<impl Write>,
     ) -> io::Result<()> {
+        // Until its first page is recorded, a download counts for every member.
+        let release = download.release.record.id;
+        let mut page = Vec::new();
+        for id in &download.again {
+            page.extend(archive.wait(self.member_now(release, *id))?);
+        }
+        let run = archive.wait(self.members_after(release, download.after, MEMBERS_PER_RECORD))?;
+        archive.wait(delivery.begin_page(&page, &run))?;
+        let mut has_more = run.len() == MEMBERS_PER_RECORD as usize;
+        page.extend(run);
+
         if download.is_for_plain_tools {
             self.write_for_plain_tools(download, archive)?;
         }
@@ -70,46 +86,40 @@ impl ReleasesService {
         // After the words: whoever has this checkpoint knows that all other members are still as released.
         archive.add("checkpoint", &download.snapshot.note)?;
         let mut known = HashSet::new();
-        for id in &download.again {
-            let before = id.as_u128().checked_sub(1).map(Uuid::from_u128);
-            if let Some(record) = self.next_member(download, before, archive)?
-                && record.member.submission == *id
-            {
-                self.write_record(&record, before, download, &mut known, archive)?;
+        loop {
+            for MemberRecord { member, .. } in &page {
+                let id = member.submission;
+                archive.wait(self.require_entitled(download))?;
+                // It may have lost its clearance while others were sent.
+                let is_current =
+                    archive.wait(self.member_now(release, id))?.is_some_and(|it| it.current);
+                if delivery.admits(id, is_current) {
+                    self.write_member(member, download, &mut known, archive)?;
+                } else {
+                    archive.add_statements(archive.wait(self.words_since(download, id))?)?;
+                }
             }
+            if !has_more {
+                return Ok(());
+            }
+            let after = page.last().map(|it| it.member.submission);
+            page = archive.wait(self.members_after(release, after, MEMBERS_PER_RECORD))?;
+            has_more = page.len() == MEMBERS_PER_RECORD as usize;
+            archive.wait(delivery.begin_page(&[], &page))?;
         }
-        let mut after = download.after;
-        while let Some(record) = self.next_member(download, after, archive)? {
-            self.write_record(&record, after, download, &mut known, archive)?;
-            after = Some(record.member.submission);
-        }
-        Ok(())
     }
 
-    /// Members are read one at a time, because one may lose its clearance while others are sent.
-    fn next_member(
+    async fn member_now(
         &self,
-        download: &Download,
-        after: Option<Uuid>,
-        archive: &Archive<impl Write>,
-    ) -> io::Result<Option<MemberRecord>> {
-        Ok(archive.wait(self.members_after(download.release.record.id, after, 1))?.pop())
-    }
-
-    /// Writes the member that follows `before`, or the statuses that say why it is not sent.
-    fn write_record(
-        &self,
-        record: &MemberRecord,
-        before: Option<Uuid>,
-        download: &Download,
-        known: &mut HashSet<Thumbprint>,
-        archive: &mut Archive<impl Write>,
-    ) -> io::Result<()> {
-        archive.wait(self.require_entitled(download))?;
-        if record.current {
-            return self.write_member((&record.member, before), download, known, archive);
-        }
-        archive.add_statements(archive.wait(self.words_since(download, record.member.submission))?)
+        release: Uuid,
+        id: Uuid,
+    ) -> Result<Option<MemberRecord>, ServiceError> {
+        let before = id.as_u128().checked_sub(1).map(Uuid::from_u128);
+        Ok(self
+            .members_after(release, before, 1)
+            .await?
+            .pop()
+            .filter(|it| it.member.submission == id))
     }
 
     /// The list of members, unless it is there already; and the checkpoint under a name of its own, since
@@ -135,14 +145,13 @@ impl ReleasesService {
         self.kernel.authorize(Some(&key), Action::DownloadRelease, Thing::Program(program))
     }
 
-    /// The member that comes after this one is to be handed over still.
+    /// Fails unless a member may still be sent.
     pub(super) async fn require_current(
         &self,
         download: &Download,
-        (member, before): (&Member, Option<Uuid>),
+        member: &Member,
     ) -> Result<(), ServiceError> {
-        let next = self.members_after(download.release.record.id, before, 1).await?;
-        match next.first() {
+        match self.member_now(download.release.record.id, member.submission).await? {
             Some(record) if record.current && record.member == *member => Ok(()),
             _ => Err(ServiceError::NotFound {
                 what: "member of the release",
@@ -191,7 +200,7 @@ impl ReleasesService {
 
     fn write_member(
         &self,
-        (member, before): (&Member, Option<Uuid>),
+        member: &Member,
         download: &Download,
         known: &mut HashSet<Thumbprint>,
         archive: &mut Archive<impl Write>,
@@ -218,7 +227,7 @@ impl ReleasesService {
         for (number, (role, file)) in files.enumerate().skip(whole) {
             let path = format!("submissions/{id}/{}/{}", role.as_str(), file.path);
             let from = if number == whole { bytes.min(file.size) } else { 0 };
-            archive.wait(self.require_current(download, (member, before)))?;
+            archive.wait(self.require_current(download, member))?;
             let rest = Some(from..file.size);
             let opened = archive
                 .wait(async { Ok(self.kernel.vault.open_file(id, file.sha256, rest).await?) })?;

@@ -32,7 +32,7 @@ use futures_util::{Stream, StreamExt as _};
 use tokio::runtime::Handle;
 use uuid::Uuid;
 
-use super::{Download, ReleasesService, evidence::Proven};
+use super::{Download, ReleasesService, delivery::DeliveryRecord, evidence::Proven};
 use crate::{
     ServiceError, boxed,
     kernel::{
@@ -89,6 +89,8 @@ impl ReleasesService {
         let runtime = Handle::current();
         pieces::send(self.kernel.streams.clone(), move |sink| {
             let source = Source { service: &self, download: &download, members: &members, runtime };
+            let mut delivery = DeliveryRecord::new(&self, &download);
+            source.wait(delivery.begin_page(&[], &members))?;
             let writer = Writer {
                 source: &source,
                 zip: PackWriter::new(sink),
@@ -97,7 +99,9 @@ impl ReleasesService {
                 facts: HashMap::new(),
                 statements: HashSet::new(),
             };
-            writer.write()
+            writer.write()?;
+            source.runtime.block_on(delivery.finish());
+            Ok(())
         })
     }
 }
@@ -117,8 +121,7 @@ impl Source<'_> {
 
     fn require_current(&self, submission: Uuid) -> io::Result<()> {
         let at = self.members.partition_point(|it| it.member.submission < submission);
-        let before = self.members[..at].last().map(|it| it.member.submission);
-        self.wait(self.service.require_current(self.download, (&self.members[at].member, before)))
+        self.wait(self.service.require_current(self.download, &self.members[at].member))
     }
 
     /// Visits the members that are delivered, and authorizes each again.

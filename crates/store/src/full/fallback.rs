@@ -370,6 +370,11 @@ impl Scope for Fallback {
         released_lists(Uuid) -> Vec<(Uuid, [Hash; 2])>;
         spare((Uuid, Hash), Uuid, &'a [Uuid]) -> ();
         ids_like(Uuid) -> Vec<Uuid>;
+        record_delivery(&'a scope::DeliveryPage) -> ();
+        deliveries(Uuid) -> std::collections::BTreeMap<LeafIndex, scope::Delivery>;
+        referrals() -> Vec<scope::Referral>;
+        set_unanswered(Uuid, bool) -> ();
+        closed_unanswered() -> Vec<Uuid>;
     }
 }
 

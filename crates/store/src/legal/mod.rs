@@ -284,6 +284,18 @@ pub trait Legal: Send + Sync {
     /// Every hold on a submission, those that ended too.
     fn holds_about(&self, submission: Uuid) -> BoxFuture<'_, Result<Vec<Uuid>, StoreError>>;
 
+    /// Every hold on any submission that a case lists, including released holds. A hold may appear more than once.
+    #[doc(hidden)]
+    fn holds_about_case(&self, case: Uuid) -> BoxFuture<'_, Result<Vec<Uuid>, StoreError>> {
+        Box::pin(async move {
+            let mut holds = Vec::new();
+            for listed in self.concerned(case, None, u32::MAX).await? {
+                holds.extend(self.holds_about(listed.submission).await?);
+            }
+            Ok(holds)
+        })
+    }
+
     /// What a case concerns and is not erased as a whole, in order, at most `limit` after `after`; with
     /// `free`, only what no hold is on and no order waits for.
     fn left_in(

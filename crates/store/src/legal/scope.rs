@@ -1,4 +1,7 @@
-//! How far a case reaches beyond its list: which copies it blocks, and which releases it spares.
+//! How far a case reaches beyond its list: which copies it blocks, which releases it spares, and which downloads had
+//! its content.
+
+use std::collections::BTreeMap;
 
 use attestry_proof::{hash::Hash, payload::case::CaseChannel, size::LeafIndex};
 use uuid::Uuid;
@@ -31,6 +34,53 @@ pub struct Claim {
     pub since: LeafIndex,
 }
 
+/// The members of a release from one ID to another, both included.
+pub type MemberRange = (Uuid, Uuid);
+
+/// What a download was sent.
+#[derive(Clone, Debug, Default)]
+pub struct Delivery {
+    /// Whether the service sent all of it.
+    pub is_complete: bool,
+    /// In ascending order.
+    pub ranges: Vec<MemberRange>,
+}
+
+impl Delivery {
+    /// Whether it had this member of the release.
+    #[must_use]
+    pub fn contains(&self, member: Uuid) -> bool {
+        let position = self.ranges.partition_point(|(_, last)| *last < member);
+        self.ranges.get(position).is_some_and(|(first, _)| *first <= member)
+    }
+}
+
+/// A change to the record of a download.
+#[derive(Clone, Debug)]
+pub struct DeliveryPage {
+    /// The release.
+    pub release: Uuid,
+    /// The position of the download's access record.
+    pub download: LeafIndex,
+    /// Recorded ranges that were not sent whole. `added` has what was sent of them.
+    pub withdrawn: Vec<MemberRange>,
+    /// Ranges that are about to be sent.
+    pub added: Vec<MemberRange>,
+    /// Whether the download is complete.
+    pub is_last: bool,
+}
+
+/// A submission with a copy of content that a third party claims in another program.
+#[derive(Clone, Debug)]
+pub struct Referral {
+    /// The submission.
+    pub copy: Uuid,
+    /// Its program.
+    pub program: String,
+    /// Whether that program's officers have been e-mailed.
+    pub is_announced: bool,
+}
+
 /// What the database must do so that a case reaches as far as it should.
 pub trait Scope: Send + Sync {
     /// The claims on submissions that are not erased.
@@ -58,6 +108,21 @@ pub trait Scope: Send + Sync {
         submission: Uuid,
         releases: &'a [Uuid],
     ) -> Answer<'a, ()>;
+
+    /// Changes the record of a download.
+    fn record_delivery<'a>(&'a self, page: &'a DeliveryPage) -> Answer<'a, ()>;
+
+    /// The recorded downloads of a release, by the positions of their access records.
+    fn deliveries(&self, release: Uuid) -> Answer<'_, BTreeMap<LeafIndex, Delivery>>;
+
+    /// The referrals that no third party's case lists.
+    fn referrals(&self) -> Answer<'_, Vec<Referral>>;
+
+    /// Notes whether a case may owe its claimant a message.
+    fn set_unanswered(&self, case: Uuid, is_unanswered: bool) -> Answer<'_, ()>;
+
+    /// The closed cases that may owe their claimant a message.
+    fn closed_unanswered(&self) -> Answer<'_, Vec<Uuid>>;
 
     /// A few submissions whose IDs begin or end like this one.
     fn ids_like(&self, id: Uuid) -> Answer<'_, Vec<Uuid>>;

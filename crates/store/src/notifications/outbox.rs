@@ -178,6 +178,20 @@ pub trait Outbox: Send + Sync {
         limit: u32,
     ) -> BoxFuture<'_, Result<Vec<MessageRecord>, StoreError>>;
 
+    /// The messages about a case or hold that have one of these occasions, oldest first.
+    #[doc(hidden)]
+    fn about_on<'a>(
+        &'a self,
+        about: Uuid,
+        occasions: &'a [&'a str],
+    ) -> BoxFuture<'a, Result<Vec<MessageRecord>, StoreError>> {
+        Box::pin(async move {
+            let mut messages = self.about(about, u32::MAX).await?;
+            messages.retain(|it| occasions.contains(&it.occasion.as_str()));
+            Ok(messages)
+        })
+    }
+
     /// E-mails that were given up and can still be sent again, with what is sealed.
     fn failed_mail(&self) -> BoxFuture<'_, Result<Vec<SealedMessage>, StoreError>> {
         Box::pin(async { Ok(Vec::new()) })

@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// A step that has run never changes. Each later SQLite step needs one here.
-const STEPS: [(&str, &str); 19] = [
+const STEPS: [(&str, &str); 21] = [
     ("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql")),
     ("0002_key_tree", include_str!("../../migrations/postgres/0002_key_tree.sql")),
     ("0003_nodes", include_str!("../../migrations/postgres/0003_nodes.sql")),
@@ -35,6 +35,8 @@ const STEPS: [(&str, &str); 19] = [
         "0019_provider_sign_ins",
         include_str!("../../migrations/postgres/0019_provider_sign_ins.sql"),
     ),
+    ("0020_file_deletions", include_str!("../../migrations/postgres/0020_file_deletions.sql")),
+    ("0021_matters", include_str!("../../migrations/postgres/0021_matters.sql")),
 ];
 
 /// Also tells Attestry's schema from another program's.

@@ -8,8 +8,8 @@ use super::append::placeholders;
 use crate::{
     db::{self, Connection, Pool, Row},
     files::{
-        Begun, Files, FilesError, ObjectId, PackedFile, Part, PartOutcome, Place, StoredFile,
-        Upload,
+        Begun, Deletion, Files, FilesError, ObjectId, PackedFile, Part, PartOutcome, Place,
+        StoredFile, Upload,
     },
 };
 
@@ -229,9 +229,50 @@ impl SqlFiles {
         Ok(())
     }
 
+    async fn insert_deletions(&self, files: &[Deletion]) -> Result<(), FilesError> {
+        const STATEMENTS: [&str; 2] = [
+            "INSERT INTO file_deletions (subject, object, sha256) VALUES (?, ?, ?) ON CONFLICT DO NOTHING",
+            "DELETE FROM files WHERE subject = ? AND object = ? AND sha256 = ?",
+        ];
+        let mut transaction = self.writer.begin().await?;
+        for file in files {
+            for statement in STATEMENTS {
+                db::query(statement)
+                    .bind(&file.subject.as_bytes()[..])
+                    .bind(&file.object.0.as_bytes()[..])
+                    .bind(&file.sha256.0[..])
+                    .execute(&mut *transaction)
+                    .await?;
+            }
+            delete_parts(&mut transaction, file.object).await?;
+        }
+        Ok(transaction.commit().await?)
+    }
+
+    async fn select_deletions(&self, subject: Option<Uuid>) -> Result<Vec<Deletion>, FilesError> {
+        let (first, last) = subject.map_or((Uuid::nil(), Uuid::max()), |id| (id, id));
+        let rows = db::query(
+            "SELECT subject, object, sha256 FROM file_deletions WHERE subject BETWEEN ? AND ?",
+        )
+        .bind(&first.as_bytes()[..])
+        .bind(&last.as_bytes()[..])
+        .fetch_all(&self.readers)
+        .await?;
+        let deletion = |row: &Row| {
+            let ObjectId(subject) = object_id(row, "subject")?;
+            Ok(Deletion {
+                subject,
+                object: object_id(row, "object")?,
+                sha256: hash(row, "sha256")?,
+            })
+        };
+        rows.iter().map(deletion).collect()
+    }
+
     async fn select_objects(&self, subject: Uuid) -> Result<Vec<ObjectId>, FilesError> {
         let rows = db::query(
             "SELECT coalesce(pack, object) AS holder FROM files WHERE subject = ?1 \
+             UNION SELECT object FROM file_deletions WHERE subject = ?1 \
              UNION SELECT object FROM uploads WHERE subject = ?1 ORDER BY holder",
         )
         .bind(&subject.as_bytes()[..])
@@ -241,11 +282,11 @@ impl SqlFiles {
     }
 
     async fn delete_subjects(&self, subjects: &[Uuid]) -> Result<(), FilesError> {
-        const STATEMENTS: [&str; 3] = [
+        const STATEMENTS: [&str; 4] = [
             "DELETE FROM parts WHERE object IN (SELECT object FROM given CROSS JOIN files ON subject = item
              UNION SELECT object FROM given CROSS JOIN uploads ON subject = item)",
             "DELETE FROM uploads WHERE subject IN (SELECT item FROM given)",
-            "DELETE FROM files WHERE subject IN (SELECT item FROM given)",
+            "DELETE FROM files WHERE subject IN (SELECT item FROM given)","DELETE FROM file_deletions WHERE subject IN (SELECT item FROM given)",
         ];
         let mut transaction = self.writer.begin().await?;
         super::append::with_ids(&mut transaction, &STATEMENTS, subjects).await?;
@@ -358,6 +399,28 @@ impl Files for SqlFiles {
 
     fn forget_file(&self, subject: Uuid, sha256: Hash) -> BoxFuture<'_, Result<(), FilesError>> {
         Box::pin(self.delete_file(subject, sha256))
+    }
+
+    fn begin_deletions<'a>(
+        &'a self,
+        files: &'a [Deletion],
+    ) -> BoxFuture<'a, Result<(), FilesError>> {
+        Box::pin(self.insert_deletions(files))
+    }
+
+    fn deletions(&self, subject: Option<Uuid>) -> BoxFuture<'_, Result<Vec<Deletion>, FilesError>> {
+        Box::pin(self.select_deletions(subject))
+    }
+
+    fn end_deletion(&self, file: Deletion) -> BoxFuture<'_, Result<(), FilesError>> {
+        Box::pin(async move {
+            db::query("DELETE FROM file_deletions WHERE subject = ? AND object = ?")
+                .bind(&file.subject.as_bytes()[..])
+                .bind(&file.object.0.as_bytes()[..])
+                .execute(&self.writer)
+                .await?;
+            Ok(())
+        })
     }
 
     fn objects_of(&self, subject: Uuid) -> BoxFuture<'_, Result<Vec<ObjectId>, FilesError>> {

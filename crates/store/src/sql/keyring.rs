@@ -190,9 +190,19 @@ impl SqlKeyring {
         // PostgreSQL keeps old rows. They become useless when the key-encryption key that wraps them is destroyed.
         let Some(writer) = self.writer.sqlite() else { return Ok(()) };
         crate::sqlite::checkpoint::copy_if_long(writer).await?;
-        let row = db::query("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(&self.writer).await?;
-        let busy: i64 = row.try_get(0)?;
-        if busy == 0 { Ok(()) } else { Err(KeyringError::NotSettled) }
+        let until = std::time::Instant::now() + crate::sqlite::pool::BUSY_TIMEOUT;
+        loop {
+            let row = db::query("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(&self.writer).await?;
+            let (busy, pages): (i64, i64) = (row.try_get(0)?, row.try_get(1)?);
+            if busy == 0 {
+                return Ok(());
+            }
+            // SQLite waits for readers, but not for another checkpoint, such as the one in the background. It then counts no pages.
+            if pages >= 0 || std::time::Instant::now() >= until {
+                return Err(KeyringError::NotSettled);
+            }
+            tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+        }
     }
 
     async fn move_keys(&self, keys: &[Rewrapped]) -> Result<(), KeyringError> {

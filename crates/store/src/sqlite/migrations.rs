@@ -69,6 +69,8 @@ pub(crate) fn ledger() -> Migrator {
         "0049_submissions_ordered",
         "0050_provider_sign_ins",
         "0051_replica",
+        "0052_file_deletions",
+        "0053_matters",
     )
 }
 
@@ -84,7 +86,7 @@ pub(crate) fn tokens() -> Migrator {
 
 /// Steps of `search.db`.
 pub(crate) fn search() -> Migrator {
-    steps!("search": "0001_search", "0002_numbers", "0003_blocks", "0004_texts", "0005_sketches", "0006_attempts", "0007_late_texts", "0008_phrases", "0009_listed_names")
+    steps!("search": "0001_search", "0002_numbers", "0003_blocks", "0004_texts", "0005_sketches", "0006_attempts", "0007_late_texts", "0008_phrases", "0009_listed_names", "0010_labelled_names")
 }
 
 /// A step has the number of its file.

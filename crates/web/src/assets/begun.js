@@ -1,8 +1,9 @@
 // Whoever writes reasons looks things up on other pages meanwhile. Forms with `data-begun` have what was typed into
-// them again when this tab comes back, until they are sent: from there on typed.js looks after it.
+// them again when this tab comes back, until they are sent: from there on typed.js looks after it. A value of
+// `data-begun` names the state that the form shows, so that what was typed for another state does not come back.
 
 /** @param {HTMLFormElement} form */
-const begunKey = (form) => `begun ${new URL(form.getAttribute("action") ?? "", location.href).pathname} ${form.elements.case?.value ?? ""}`;
+const begunKey = (form) => `begun ${new URL(form.getAttribute("action") ?? "", location.href).pathname} ${form.elements.case?.value ?? form.dataset.begun ?? ""}`;
 
 /** @param {HTMLFormElement} form */
 function keepBegun(form) {

@@ -105,7 +105,7 @@ fn names_of(releases: &[(String, String)]) -> String {
 }
 
 fn row(f: &Frame, case: &PublicCase) -> Row {
-    let at = |entry: Option<&(_, i64)>| f.time(entry.map_or(0, |(_, at)| *at));
+    let at = |entry: Option<&(_, i64)>| f.day(entry.map_or(0, |(_, at)| *at));
     Row {
         id: case.id.to_string(),
         class: f.word("class", &case.class),

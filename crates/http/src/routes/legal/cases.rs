@@ -126,32 +126,30 @@ async fn show(
     caller: Caller,
 ) -> Result<Json<CaseShown>, Problem> {
     let id = case_id(&id)?;
-    let told = app.service.legal.case(&caller.key, id).await?;
+    let matter = app.service.legal.matter(&caller.key, id).await?;
     let duplicates = app.service.legal.duplicates_in_case(&caller.key, id).await?;
     let duplicate_submissions = duplicates.into_iter().map(Into::into).collect();
-    let without_address = app.service.legal.without_address(&told.concerned).await?;
-    let contractors = app.service.legal.contractors_in(&told.record).await?.into_iter();
+    let contractors = matter.contractors.iter();
     let contractors = contractors
         .map(|it| ContractorInfo { key: it.key.to_string(), identity: it.identity.as_str().into() })
         .collect();
-    let related_files = lines_of(&app.service.intake.other_versions(&told.concerned).await?);
-    let paused_deadlines = app.service.legal.paused_deadlines(&told.record).await?;
     let period = |to: &&str| {
         let end = app.service.waiting_period(
-            &told,
+            &matter.case,
             attestry_proof::payload::case::CaseState::parse(to)?,
             None,
         )?;
         Some(((*to).to_owned(), attestry_api::server::format::time(end.timestamp())))
     };
     Ok(Json(CaseShown {
-        waiting_periods: told.next.iter().filter_map(period).collect(),
-        details: told.into(),
+        waiting_periods: matter.case.next.iter().filter_map(period).collect(),
+        matter: matter.info(),
+        related_files: lines_of(&matter.other_versions),
+        details: matter.case.into(),
         duplicate_submissions,
-        without_address,
+        without_address: matter.without_address,
         contractors,
-        related_files,
-        paused_deadlines,
+        paused_deadlines: matter.paused_deadlines,
     }))
 }
 

@@ -34,7 +34,7 @@ use crate::{
 };
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(open))
+    OpenApiRouter::new().routes(routes!(open)).routes(routes!(referred))
 }
 
 /// The routes that may take long.
@@ -45,6 +45,7 @@ pub(crate) fn patient() -> OpenApiRouter<AppState> {
         .routes(routes!(exposure))
         .routes(routes!(progress))
         .routes(routes!(certificate))
+        .merge(super::replies::patient())
 }
 
 /// Open a case for a letter, which you then attach (legal officers).
@@ -70,6 +71,20 @@ async fn open(
         .open_for_letter(&body.key, &request, &format!("{}/notices/", app.base_url))
         .await?;
     Ok((StatusCode::CREATED, Json(CaseOpenedInfo { case })))
+}
+
+/// List the submissions in your program that have a copy of content which is claimed in another program, and that no case lists (legal officers).
+#[utoipa::path(
+    get, path = "/api/v1/referred-copies", operation_id = "list_referred_copies", tag = "Takedown",
+    responses(
+        (status = 200, body = Vec<Uuid>, description = "The submissions"),
+        (status = 403, body = Problem, description = "Not a legal officer"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+    ),
+    security(("request-token" = []))
+)]
+async fn referred(State(app): App, caller: Caller) -> Result<Json<Vec<Uuid>>, Problem> {
+    Ok(Json(app.service.legal.referred_copies(&caller.key).await?))
 }
 
 #[derive(Deserialize, IntoParams)]
@@ -146,7 +161,14 @@ async fn find(
         app.service.legal.follow_leads(&body.key, case_id(&id)?, &stated).await?;
     let ids: Vec<Uuid> = results.iter().flat_map(|it| it.statuses.keys().copied()).collect();
     let titles = app.service.registration.submission_titles(&body.key, &ids).await?;
-    Ok(Json(DocumentMatches { leads, unreadable, titles, results: results.map(Into::into) }))
+    let details = app.service.legal.match_details(&body.key, case_id(&id)?, &ids, &stated).await?;
+    Ok(Json(DocumentMatches {
+        leads,
+        unreadable,
+        titles,
+        details,
+        results: results.map(Into::into),
+    }))
 }
 
 /// List who read, received or used the content of a case, and who has confirmed its deletion (legal officers).
@@ -227,8 +249,8 @@ pub async fn certificate_download(checked: (Certificate, Findings)) -> Result<Re
     Ok((headers, file).into_response())
 }
 
-fn failed(error: &dyn std::fmt::Display) -> Problem {
-    tracing::error!(%error, "a certificate cannot be made");
+pub(super) fn failed(error: &dyn std::fmt::Display) -> Problem {
+    tracing::error!(%error, "a PDF cannot be made");
     let detail = "the PDF could not be made; the operator's log says why";
     Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "internal", "Internal error", detail)
 }

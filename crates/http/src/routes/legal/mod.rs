@@ -11,5 +11,7 @@ pub(crate) mod organizations;
 pub mod parties;
 pub mod recipients;
 pub mod register;
+#[doc(hidden)]
+pub mod replies;
 pub mod retention;
 pub mod searches;

@@ -2,7 +2,7 @@
 
 use attestry_api::{
     legal::organizations::{
-        EndClientRequest, ExclusionDigests, OrganizationsChanged, OrganizationsInfo,
+        EndClientRequest, ExclusionDigests, NameQuestions, OrganizationsChanged, OrganizationsInfo,
         OrganizationsRequest,
     },
     problem::Problem,
@@ -25,6 +25,7 @@ use crate::{
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
         .routes(routes!(list, change))
+        .routes(routes!(questions))
         .routes(routes!(exclusions))
         .routes(routes!(declare))
 }
@@ -65,6 +66,26 @@ async fn change(State(app): App, body: SignedBody) -> Result<Json<OrganizationsC
         session: session_method(body.session.as_ref()),
     };
     Ok(Json(app.service.legal.change_organizations(&body.key, request.changes, &stated).await?))
+}
+
+/// List the similar names of which no officer has said whether they are a recorded organization's (legal officers). The
+/// submission that a name comes from is logged as viewed.
+#[utoipa::path(
+    get, path = "/api/v1/organizations/questions", operation_id = "list_name_questions", tag = "Takedown",
+    responses(
+        (status = 200, body = NameQuestions, description = "The open questions"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller is not a legal officer"),
+    ),
+    security(("request-token" = []))
+)]
+async fn questions(State(app): App, caller: Caller) -> Result<Json<NameQuestions>, Problem> {
+    let stated = Stated {
+        purpose: Some(AccessPurpose::Legal),
+        note: None,
+        session: session_method(caller.session.as_ref()),
+    };
+    Ok(Json(app.service.legal.name_questions(&caller.key, &|_| true, &stated).await?))
 }
 
 /// Get the hashes of the excluded names, to test a name without sending it (contractors).

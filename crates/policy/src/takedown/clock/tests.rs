@@ -209,7 +209,8 @@ fn recipients_have_time_until_the_case_is_closed() {
     let rules = shipped();
     for ground in rules.grounds() {
         let times = ground.deadlines().iter().filter(|deadline| deadline.concerns_recipients());
-        assert_eq!(times.count(), 1, "{}", ground.as_str());
+        let has_recipients = ground.as_str() != "gdpr-access";
+        assert_eq!(times.count(), usize::from(has_recipients), "{}", ground.as_str());
     }
     let ground = rules.ground("retention").unwrap();
     let told = [

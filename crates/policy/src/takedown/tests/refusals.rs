@@ -225,7 +225,8 @@ fn what_a_ground_promises_is_carried_out() {
         "reasons = [\"review-begun\"]\ngrounds = [\"withdrawal\", \"dsa-notice\", ",
     );
     assert!(matches!(unlocked, Err(RulesError::DecidedUnlocked { .. })));
-    let idle = changed("remedy = \"none\"", "remedy = \"restrict\"").unwrap_err();
+    let idle =
+        changed("remedy = \"none\"", "remedy = \"none\"\ngrounds = [\"gdpr-access\"]").unwrap_err();
     let remedy = Remedy::NoRemedy;
     assert!(
         matches!(idle, RulesError::RemedyWithoutTransition { remedy: found, .. } if found == remedy)

@@ -2,9 +2,11 @@
 
 use std::{collections::BTreeSet, io, sync::Arc};
 
+use attestry_export::response::Audience;
 use attestry_proof::{
     format::FormatVersion,
     pack::{MAX_PACK_FILES, Reader, combined::Scope},
+    payload::flags::Flag,
 };
 use attestry_store::{ledger::KeyRecord, sets::try_in_sets};
 use bytes::Bytes;
@@ -24,7 +26,7 @@ use crate::{
     audit::AuditService,
     boxed,
     kernel::{access::Stated, authorize::Action, pieces, sync::Mutex},
-    legal::cases::response::Matter,
+    legal::cases::response::Package,
 };
 
 /// Most submissions that a report names as exported without their files.
@@ -59,7 +61,9 @@ pub struct CombinedPack {
     pub(super) stated_without_files: Stated,
     pub(super) chosen: Chosen,
     pub(super) gathering: Gathering,
-    pub(super) matter: Option<Matter>,
+    pub(super) matter: Option<Package>,
+    /// The cases whose claimant this pack is for, each with the number of its steps. They record its hash.
+    pub(super) answers: Vec<(Uuid, usize)>,
     pub(super) progress: progress::Shared,
 }
 
@@ -128,10 +132,10 @@ impl AuditService {
         scope: PackScope,
         request: PackRequest,
         stated: &Stated,
-        matter: Option<Matter>,
+        matter: Option<Package>,
     ) -> Result<CombinedPack, ServiceError> {
         let mut chosen = self.choose(caller, &scope, request.reader).await?;
-        if let Some(Matter { response, .. }) = &matter {
+        if let Some(Package { response, .. }) = &matter {
             // Unlike other outside readers, a claimant knows of the case.
             chosen.named = Some((Scope::Case, response.case));
             chosen.about.title.clone_from(&response.ground);
@@ -186,11 +190,24 @@ impl AuditService {
         if request.at.is_some() {
             chosen.items.retain(|item| item.record.stored_at <= gathering.as_of.unix_seconds());
         }
+        if scope.is_own_data_of(request.reader) && request.has_files() {
+            Box::pin(self.leave_out_restricted_drafts(&mut chosen, &gathering.without_files))
+                .await?;
+        }
         Box::pin(self.refuse_pending_erasures(&chosen, &gathering)).await?;
         if chosen.named.is_none() {
             Box::pin(self.require_any_readable(&chosen.submissions, &gathering)).await?;
         }
         chosen.about.other = self.describe_items(&chosen.items).await?;
+        let answers = match (&scope, &matter) {
+            (PackScope::Person(person), _) if scope.is_own_data_of(request.reader) => {
+                Box::pin(self.legal.access_requests_of(caller, *person)).await?
+            }
+            (_, Some(it)) if it.response.audience == Audience::Claimant => {
+                vec![(it.response.case, it.steps)]
+            }
+            _ => Vec::new(),
+        };
         let progress = ExportProgress {
             is_running: true,
             total: chosen.submissions.len(),
@@ -204,7 +221,31 @@ impl AuditService {
             chosen,
             gathering,
             matter,
+            answers,
         })
+    }
+
+    /// Leaves out the drafts whose erasure is ordered, those of these submissions, and those with a claimed file.
+    async fn leave_out_restricted_drafts(
+        &self,
+        chosen: &mut Chosen,
+        submissions: &BTreeSet<Uuid>,
+    ) -> Result<(), ServiceError> {
+        let orders = self.kernel.ledger.legal().erasures_pending(None, u32::MAX).await?;
+        let mut restricted = BTreeSet::from_iter(orders.iter().map(|it| it.target.submission));
+        for item in &chosen.items {
+            let files = Vec::from_iter(item.files.iter().map(|it| it.sha256));
+            if submissions.contains(&item.record.id) || self.legal.is_any_claimed(&files).await? {
+                restricted.insert(item.record.vault_id);
+            }
+        }
+        let left_out = chosen.items.extract_if(.., |it| restricted.contains(&it.record.vault_id));
+        let drafts = Vec::from_iter(left_out.map(|it| it.record.id.to_string()));
+        if !drafts.is_empty() {
+            let text = format!("These drafts are restricted at present:\n{}", drafts.join("\n"));
+            chosen.about.facts.push(("Drafts withheld", text));
+        }
+        Ok(())
     }
 
     /// Refuses content that is still stored although its erasure is ordered. Only `legal` may have such a draft.
@@ -295,6 +336,9 @@ impl AuditService {
         let are_files_withheld = match request.require_deliverable(&record, size) {
             // A person cannot select other submissions, and has a right to the rest of their data.
             Err(_) if scope.is_own_data_of(request.reader) => true,
+            Ok(()) if scope.is_own_data_of(request.reader) && request.has_files() => {
+                self.has_claimed_copy(id).await?
+            }
             checked => checked.map(|()| false)?,
         };
         attestry_store::sets::regroup().await;
@@ -305,6 +349,20 @@ impl AuditService {
         };
         let files = lists.iter().map(|list| list.files).sum();
         Ok(Exportable { opened: record.opened.0, files, are_files_withheld })
+    }
+
+    /// Whether a submission has a copy of claimed or banned content, and no officer has waived that flag.
+    async fn has_claimed_copy(&self, id: Uuid) -> Result<bool, ServiceError> {
+        let mut flagged = self.kernel.ledger.duplicates().flagged(id).await?;
+        flagged.retain(|it| matches!(it.flag, Flag::DisputedContent | Flag::ErasedContent));
+        if flagged.is_empty() {
+            return Ok(false);
+        }
+        match self.kernel.statements_about(id).await {
+            Ok(about) => Ok(flagged.iter().any(|it| about.waiver_of(it.flag, it.since).is_none())),
+            Err(error) if error.is_damage() => Ok(true),
+            Err(error) => Err(error),
+        }
     }
 
     /// Writes a combined pack into a stream, which ends with an error if anything fails.

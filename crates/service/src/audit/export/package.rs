@@ -22,7 +22,7 @@ use crate::{
     audit::AuditService,
     boxed,
     kernel::access::Stated,
-    legal::cases::response::{Matter, STATUS_PROOFS_MAX},
+    legal::cases::response::{Package, STATUS_PROOFS_MAX},
 };
 
 /// Which package of a case is wanted.
@@ -57,7 +57,20 @@ impl AuditService {
         } else {
             (Audience::Counsel, Reader::Legal)
         };
-        let matter = Box::pin(self.legal.matter(caller, case, audience, natives)).await?;
+        let matter = Box::pin(self.legal.package(caller, case, audience, natives)).await?;
+        if matter.response.cover_letter.as_ref().is_some_and(|it| it.is_outdated) {
+            let reason = "the case has changed since it was saved; check it against the new draft, and save it again";
+            return Err(ServiceError::Malformed {
+                what: "cover letter",
+                reason: reason.to_owned(),
+            });
+        }
+        if let Some(name) = &matter.disclosed_name {
+            let reason = format!(
+                "the cover letter, a description or the case's history mentions {name:?}, which is withheld; remove it from the letter and the descriptions, or name that recipient"
+            );
+            return Err(ServiceError::Malformed { what: "reply", reason });
+        }
         Box::pin(self.prepare_pack(
             format,
             caller,
@@ -72,12 +85,12 @@ impl AuditService {
     /// Adds the matter to an archive that has the rest of the evidence. It blocks.
     pub(super) fn write_matter(
         &self,
-        matter: &Matter,
+        matter: &Package,
         mut index: CombinedIndex,
         archive: &mut PackWriter<impl Write>,
         runtime: &Handle,
     ) -> io::Result<()> {
-        let Matter { response, certificate, documents, reports } = matter;
+        let Package { response, certificate, documents, reports, .. } = matter;
         let path = |name: &str| format!("{DIRECTORY}{name}");
         archive.add(&path("response.pdf"), &response.to_pdf().map_err(io::Error::other)?)?;
         if response.exposure.is_some() {

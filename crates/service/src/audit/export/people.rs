@@ -1,6 +1,7 @@
 //! Names, enrollments, recipients and questions for the report of a pack. A legal officer gets all names, and a contractor their own; others get none.
 
 use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
+use std::sync::Arc;
 
 use attestry_export::{
     Dossier,
@@ -15,13 +16,11 @@ use attestry_proof::{
     pack::{KeyChange, Reader},
     payload::{
         Payload,
-        access::{AccessAct, AccessObject},
-        fields::Timestamp,
         key_event::{EnrolmentBasis, MemberRole},
     },
     size::LeafIndex,
 };
-use attestry_store::sets::regroup;
+use attestry_store::{releases::ReleaseRecord, sets::regroup};
 use uuid::Uuid;
 
 use crate::{
@@ -31,7 +30,7 @@ use crate::{
         envelopes::DEFAULT_LOCALE,
         interview::{questions::Interview, recall::replies_of, wording::Wording},
     },
-    releases::availability::Availability,
+    releases::{availability::Availability, history::ReleaseHistory},
 };
 
 /// Most releases that a report names.
@@ -39,9 +38,8 @@ const RELEASES_MAX: u32 = 1000;
 /// How long after an e-mail was delivered that may be recorded, in seconds.
 const RECORDING_DELAY_S: i64 = 60;
 
-/// The downloads of each release that was looked up, in log order.
-pub(super) type Downloads =
-    tokio::sync::Mutex<BTreeMap<Uuid, Vec<(LeafIndex, Thumbprint, Timestamp)>>>;
+/// The history of each release that was looked up.
+pub(super) type Downloads = tokio::sync::Mutex<BTreeMap<Uuid, Arc<ReleaseHistory>>>;
 
 impl AuditService {
     pub(super) async fn people_of(&self, dossier: &Dossier) -> Result<People, ServiceError> {
@@ -121,13 +119,15 @@ impl AuditService {
                 availability.add(LeafIndex(*index), payload);
             }
             for release in listed {
-                let downloads = self
-                    .first_downloads(known, release.id, dossier.index.size, |at| {
-                        availability.delivers(release.purpose, at)
-                    })
-                    .await?;
-                keys.extend(downloads.iter().map(|(key, _)| *key));
-                let downloads = downloads.into_iter().map(|(key, at)| (key.to_string(), at));
+                let history = self.history_of(known, &release).await?;
+                let mut seen = BTreeSet::new();
+                let downloads = Vec::from_iter(history.downloads.iter().filter(|it| {
+                    it.index.0 < dossier.index.size
+                        && history.delivered(it, submission, &availability).is_some()
+                        && seen.insert(it.by)
+                }));
+                keys.extend(seen);
+                let downloads = downloads.into_iter().map(|it| (it.by.to_string(), it.at));
                 regroup().await;
                 let before = submission.as_u128().checked_sub(1).map(Uuid::from_u128);
                 let members = self.kernel.ledger.releases().release_members(release.id, before, 1);
@@ -284,38 +284,14 @@ impl AuditService {
         }
     }
 
-    /// Each key that downloaded a release within the first `size` entries, with the time of its first download that counts.
-    pub(super) async fn first_downloads(
+    pub(super) async fn history_of(
         &self,
         known: &Downloads,
-        release: Uuid,
-        size: u64,
-        counts: impl Fn(LeafIndex) -> bool,
-    ) -> Result<Vec<(Thumbprint, Timestamp)>, ServiceError> {
-        let mut known = known.lock().await;
-        let all = match known.entry(release) {
-            Entry::Occupied(all) => all.into_mut(),
-            Entry::Vacant(new) => {
-                let mut all = Vec::new();
-                self.kernel
-                    .visit_payloads(release, |entry, payload, _| {
-                        if let Payload::Access(said) = &payload
-                            && let said = said.body()
-                            && said.act == AccessAct::Download
-                            && matches!(said.object, AccessObject::Release(_))
-                        {
-                            all.push((entry.index, said.by.0, said.accessed_at));
-                        }
-                    })
-                    .await?;
-                new.insert(all)
-            }
-        };
-        let mut seen = BTreeSet::new();
-        Ok(all
-            .iter()
-            .filter(|(at, by, _)| at.0 < size && counts(*at) && seen.insert(*by))
-            .map(|(_, by, time)| (*by, *time))
-            .collect())
+        release: &ReleaseRecord,
+    ) -> Result<Arc<ReleaseHistory>, ServiceError> {
+        Ok(Arc::clone(match known.lock().await.entry(release.id) {
+            Entry::Occupied(history) => history.into_mut(),
+            Entry::Vacant(new) => new.insert(Arc::new(self.releases.history(release).await?)),
+        }))
     }
 }

@@ -15,7 +15,10 @@ use super::people::Downloads;
 use crate::{
     ServiceError,
     audit::AuditService,
-    legal::inventory::{Item, Items},
+    legal::{
+        cases::disclosure::{Material, MatterReader},
+        inventory::{Item, Items},
+    },
 };
 
 /// Most submissions in one pack.
@@ -70,8 +73,9 @@ impl PackScope {
 
     /// Whether this reader gets drafts and attachments. The service itself shows them only to legal officers, and a
     /// draft to its contractor.
-    const fn has_items_for(&self, reader: Reader) -> bool {
-        matches!(reader, Reader::Legal) || self.is_own_data_of(reader)
+    fn has_items_for(&self, reader: Reader) -> bool {
+        Material::Attachments.is_shown_to(MatterReader::of_pack(reader))
+            || self.is_own_data_of(reader)
     }
 
     /// Whether this reader is told how the submissions were chosen.
@@ -198,18 +202,12 @@ impl AuditService {
                 .await?;
         }
         for (release, key) in copies {
-            let (availability, release) = (&availability, &release);
-            let has_download = |was_delivered: bool| async move {
-                let counts = |at| availability.delivers(release.purpose, at) == was_delivered;
-                for (by, _) in self.first_downloads(known, release.id, u64::MAX, counts).await? {
-                    if self.identity.latest_key(by).await?.key.thumbprint() == key {
-                        return Ok::<_, ServiceError>(true);
-                    }
-                }
-                Ok(false)
-            };
-            // A recipient whose download a restore has lost has neither kind, and is named.
-            if has_download(false).await? && !has_download(true).await? {
+            let history = self.history_of(known, &release).await?;
+            let own = || history.downloads.iter().filter(|it| it.lab == key);
+            // A recipient whose download a restore has lost has none, and is named.
+            if own().next().is_some()
+                && own().all(|it| history.delivered(it, submission, &availability).is_none())
+            {
                 continue;
             }
             let profile = match self.kernel.key(key).await?.person {

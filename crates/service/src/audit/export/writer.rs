@@ -11,6 +11,7 @@ use attestry_export::Dossier;
 use attestry_export::{
     archive::PackWriter,
     combined::{DETAILED_MAX, OTHER_TABLE, Report, Summary, UNREADABLE, other_csv},
+    response::Audience,
     verifier,
 };
 use attestry_proof::{
@@ -26,6 +27,7 @@ use attestry_proof::{
     },
 };
 use attestry_store::sets::try_in_sets;
+use sha2::{Digest as _, Sha256};
 use tokio::runtime::Handle;
 use uuid::Uuid;
 
@@ -51,6 +53,7 @@ pub(super) fn write(
     let (is_production, about) =
         (pack.gathering.is_production(), std::mem::take(&mut pack.chosen.about));
     let matter = pack.matter.take();
+    let mut sink = Hashing { sink, hash: (!pack.answers.is_empty()).then(Sha256::new) };
     let writer = Writer {
         matter,
         natives: Natives::new(service, runtime, is_production)?,
@@ -58,14 +61,20 @@ pub(super) fn write(
         runtime,
         pack: &pack,
         about,
-        archive: PackWriter::new(sink),
+        archive: PackWriter::new(&mut sink),
         load_file: vec![
             if is_production { production::header() } else { combined::load_file_header() }.into(),
         ],
         policies: BTreeSet::new(),
         records: None,
     };
-    let written = writer.write();
+    let written = writer.write().and_then(|()| {
+        let Some(hash) = sink.hash.map(|it| Hash(it.finalize().into())) else { return Ok(()) };
+        pack.answers.iter().try_for_each(|&(case, steps)| {
+            let noted = service.legal.note_exported(&pack.officer, case, hash, steps);
+            runtime.block_on(noted).map_err(io::Error::other)
+        })
+    });
     let mut progress = pack.progress.lock();
     (progress.is_running, progress.is_aborted) = (false, written.is_err());
     written
@@ -77,7 +86,7 @@ struct Writer<'a, W: Write> {
     runtime: &'a Handle,
     pack: &'a CombinedPack,
     about: attestry_export::combined::About,
-    matter: Option<crate::legal::cases::response::Matter>,
+    matter: Option<crate::legal::cases::response::Package>,
     archive: PackWriter<W>,
     natives: Natives<'a>,
     /// In pieces, because one growing string would take up to three times its size.
@@ -96,6 +105,11 @@ impl<W: Write> Writer<'_, W> {
     fn write(mut self) -> io::Result<()> {
         let mut ids: Vec<Uuid> = self.pack.chosen.submissions.iter().copied().collect();
         let mut summary = Summary::new()?;
+        // The response gives the claimant the case and the recipients, which a submission's own pages call withheld.
+        let is_for_claimant = self.about.matter == Some(Audience::Claimant);
+        if is_for_claimant {
+            summary.refer_to_response();
+        }
         let members = Members { service: self.service, runtime: self.runtime, pack: self.pack };
         members.each_batch(&ids, |batch| self.write_batch(batch, members, &mut summary))?;
         let unreadable = BTreeSet::from_iter(self.pack.progress.lock().failed.clone());
@@ -117,7 +131,7 @@ impl<W: Write> Writer<'_, W> {
         let report = Report::begin((&index, as_of), &self.about, &summary);
         let mut report = report.map_err(io::Error::other)?;
         // Gathered again, so that only one is ever in memory.
-        for id in ids.iter().filter(|_| ids.len() <= DETAILED_MAX) {
+        for id in ids.iter().filter(|_| ids.len() <= DETAILED_MAX && !is_for_claimant) {
             let content = self.wait(self.service.gather(*id, &self.pack.gathering))?;
             report.add(&content.dossier, &self.wait(self.service.people_of(&content.dossier))?);
         }
@@ -291,5 +305,23 @@ impl AuditService {
             Some(person) => Ok(self.identity.profile(person).await?.map(|profile| profile.name)),
             None => Ok(None),
         }
+    }
+}
+
+/// Passes bytes on, and hashes them if a hash is wanted.
+struct Hashing<W> {
+    sink: W,
+    hash: Option<Sha256>,
+}
+
+impl<W: Write> Write for Hashing<W> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let count = self.sink.write(bytes)?;
+        self.hash.iter_mut().for_each(|hash| hash.update(&bytes[..count]));
+        Ok(count)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.sink.flush()
     }
 }

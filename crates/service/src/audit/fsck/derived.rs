@@ -167,7 +167,7 @@ impl Check<'_> {
         // The subjects of typed records have no row, and there may be any number of them.
         let mut lost = BTreeSet::from_iter(self.subject.ledger.submissions_lost(u32::MAX).await?);
         lost.remove(records::subject_of(None).as_bytes().as_slice());
-        for id in std::mem::take(&mut self.recorded_before_signing) {
+        for id in std::mem::take(&mut self.recorded_without_row) {
             lost.remove(records::subject_of(Some(id)).as_bytes().as_slice());
         }
         // Without the vault's keys, no record could be read.

@@ -249,8 +249,11 @@ impl Check<'_> {
             let problem =
                 format!("only the service may sign a typed record, but the key {issuer} did");
             self.findings.report(Place::row("entries", index), problem);
-        } else if record.second_reading().is_some() || record.end_client().is_some() {
-            self.recorded_before_signing.extend(record.submission());
+        } else if record.second_reading().is_some()
+            || record.end_client().is_some()
+            || record.case_entry().is_some()
+        {
+            self.recorded_without_row.extend(record.submission());
         } else if let Some((submission, payload)) = record.submission().zip(record.statement()) {
             self.recorded.entry(submission).or_default().push_back((number(index), payload));
         }

@@ -204,10 +204,10 @@ impl Check<'_> {
             let read = in_sets(page.iter().map(|row| FileCheck::run(subject, vault, row))).await;
             for (row, read) in page.iter().zip(read) {
                 match read? {
-                    Some(FileCheck { content: Err(_), key_subject: None, .. })
-                        if self.is_erasing_files(&row.subject) => {}
                     Some(read)
                         if read.content.is_err() && self.is_left_over(&row.subject).await => {}
+                    Some(FileCheck { content: Err(_), key_subject: None, .. })
+                        if self.is_ordered_file(row).await? => {}
                     Some(read) => self.report_file(row, read),
                     None => self.findings.report(
                         Place::pair("files", &row.subject, &row.sha256),

@@ -3,7 +3,10 @@
 
 use std::collections::HashSet;
 
-use attestry_store::{audit::Place, ledger::StoreError};
+use attestry_store::{
+    audit::{Place, RawFile},
+    ledger::StoreError,
+};
 use attestry_vault::KeysError;
 use uuid::Uuid;
 
@@ -16,8 +19,7 @@ const REMARK: &str = "its deletion has begun and is not complete; a running serv
 pub(super) struct Erasures {
     /// An order for all of it is in the journal, and not yet carried out.
     whole: HashSet<Uuid>,
-    /// The same for single files.
-    of_files: HashSet<Uuid>,
+
     /// The log says that all of it is erased.
     finished: HashSet<Uuid>,
     noted: HashSet<Uuid>,
@@ -30,13 +32,9 @@ impl Check<'_> {
             let page = self.subject.ledger.erasures(after, ROWS_PER_PAGE).await?;
             let Some(last) = page.last() else { return Ok(()) };
             after = last.ordered;
-            for row in page.iter().filter(|row| row.journalled) {
-                let set = match (&row.files, row.erased) {
-                    (None, None) => &mut self.erasures.whole,
-                    (Some(_), None) => &mut self.erasures.of_files,
-                    (None, Some(_)) => &mut self.erasures.finished,
-                    (Some(_), Some(_)) => continue,
-                };
+            for row in page.iter().filter(|row| row.journalled && row.files.is_none()) {
+                let Erasures { whole, finished, .. } = &mut self.erasures;
+                let set = if row.erased.is_some() { finished } else { whole };
                 set.extend(Uuid::from_slice(&row.submission));
             }
         }
@@ -48,10 +46,15 @@ impl Check<'_> {
         self.note_if(is_destroyed && self.erasures.whole.contains(&submission), submission)
     }
 
-    /// Whether an order explains why a file of this submission has no key.
-    pub(super) fn is_erasing_files(&mut self, subject: &[u8]) -> bool {
-        Uuid::from_slice(subject)
-            .is_ok_and(|id| self.note_if(self.erasures.of_files.contains(&id), id))
+    /// Whether an order explains why this file has no key. Releases up to 0.1.3 destroyed the key before the record.
+    pub(super) async fn is_ordered_file(&mut self, row: &RawFile) -> Result<bool, StoreError> {
+        let (Ok(id), Some(vault)) = (Uuid::from_slice(&row.subject), self.subject.vault) else {
+            return Ok(false);
+        };
+        let ordered = Vec::from_iter(self.erased_files(id).await?);
+        let names = vault.stored_names(id, &ordered).await.unwrap_or_default();
+        let is_ordered = names.iter().any(|(_, name)| name.0[..] == row.sha256[..]);
+        Ok(self.note_if(is_ordered, id))
     }
 
     /// Whether a record of a file or a file list is only left over, because its subject's key is destroyed. Drafts are

@@ -189,18 +189,26 @@ impl ClearanceService {
                 contents = (is_complete
                     && matches!(&lists[..], [one, other] if one.role != other.role))
                 .then(Contents::default);
+                // An upload that no attested list has, such as that of a refused amendment, was never part of the work.
+                let mut attested = is_complete.then(BTreeSet::new);
                 for stored in lists {
                     let list = match self.list_if_stored(submission, stored.openings).await {
                         Err(error) if error.is_damage() => {
                             let known =
                                 Box::pin(self.contents_without_lists(submission, &error)).await?;
                             files.retain(|file| known.work.contains_key(file));
-                            contents = Some(known);
+                            (contents, attested) = (Some(known), None);
                             break;
                         }
                         list => list?,
                     };
-                    let Some(list) = list else { continue };
+                    let Some(list) = list else {
+                        attested = None;
+                        continue;
+                    };
+                    attested
+                        .iter_mut()
+                        .for_each(|it| it.extend(list.files().iter().map(|file| file.sha256)));
                     contents.iter_mut().for_each(|it| it.add(&list));
                     for file in list.files() {
                         if is_common(&file.path) {
@@ -211,6 +219,7 @@ impl ClearanceService {
                         }
                     }
                 }
+                files.retain(|file| attested.as_ref().is_none_or(|it| it.contains(file)));
                 regroup().await;
                 for file in request {
                     if self.is_template(submission, file).await? {
@@ -277,7 +286,11 @@ impl ClearanceService {
         sizes.extend(
             contents.request.iter().filter(|(file, _)| bannable.binary_search(file).is_ok()),
         );
-        let files = target.files.clone().unwrap_or_else(|| reach.largest(&sizes));
+        let earlier = bannable.iter().filter(|file| !contents.paths.contains_key(file));
+        let whole = || {
+            reach.largest(&sizes).into_iter().chain(earlier.take(reach.files).copied()).collect()
+        };
+        let files = target.files.clone().unwrap_or_else(whole);
         Ok((contents, files))
     }
 

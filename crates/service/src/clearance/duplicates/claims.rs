@@ -13,7 +13,10 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::{Contents, similar::Examined};
+use super::{
+    Contents,
+    similar::{Examined, Reach},
+};
 use crate::{
     ServiceError,
     clearance::{ClearanceService, status::left_for_later},
@@ -154,7 +157,8 @@ impl ClearanceService {
         texts: &[&Examined],
         is_partial: bool,
     ) -> Result<(), ServiceError> {
-        let disputed = self.disputed_files(submission, contents, texts).await?;
+        let mut disputed = self.disputed_files(submission, contents, texts).await?;
+        disputed.extend(Box::pin(self.disputed_earlier(submission, contents, is_partial)).await?);
         let mut stale = self.intake.flagged(submission).await?;
         // A new claim ends the waiver of an earlier one, so its flag is written anew.
         stale.retain(|it| {
@@ -169,6 +173,36 @@ impl ClearanceService {
             FlaggedFile { submission, sha256, flag, other: Some(claim.submission), since }
         };
         self.intake.flag(disputed.into_iter().map(flagged).collect()).await.map(drop)
+    }
+
+    /// The copies of claimed content that only an earlier version has. Their flags do not block the current version, but
+    /// the copies are still stored, and labs may have received them.
+    async fn disputed_earlier(
+        &self,
+        submission: Uuid,
+        current: &Contents,
+        is_partial: bool,
+    ) -> Result<BTreeMap<Hash, Claim>, ServiceError> {
+        let Some(all) = self.all_versions(submission).await? else { return Ok(BTreeMap::new()) };
+        let is_earlier = |file: &Hash| !current.paths.contains_key(file);
+        let mut sizes = BTreeMap::from_iter(
+            all.work.iter().chain(&all.request).map(|(file, size)| (*file, *size)),
+        );
+        sizes.retain(|file, _| !is_partial && is_earlier(file));
+        let examined =
+            self.examine((submission, &all), &Reach::REVIEW.largest(&sizes), Reach::REVIEW).await?;
+        let mut disputed =
+            self.disputed_files(submission, &all, &Vec::from_iter(&examined)).await?;
+        disputed.retain(|file, _| is_earlier(file));
+        Ok(disputed)
+    }
+
+    /// Whether any of these files is identical to a claimed or banned one.
+    pub(crate) async fn is_any_claimed(&self, files: &[Hash]) -> Result<bool, ServiceError> {
+        let paths = files.iter().map(|file| (*file, String::new())).collect();
+        let contents = Contents { paths, ..Contents::default() };
+        Ok(!self.banned_among(&contents).await?.is_empty()
+            || !Box::pin(self.disputed_files(Uuid::nil(), &contents, &[])).await?.is_empty())
     }
 
     /// The files that are copies of claimed content, each with the newest such claim.

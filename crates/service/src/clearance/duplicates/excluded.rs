@@ -66,7 +66,30 @@ impl ClearanceService {
         let registry = self.intake.registry().await?;
         let records =
             Box::pin(self.work_done_for(registry.excluded_keys(program), Some(program))).await?;
-        Ok(records.iter().map(|it| it.id).collect())
+        Ok(self.still_excluded(records).await?.iter().map(|it| it.id).collect())
+    }
+
+    /// Work that was found by excluded keys, without that for organizations which only share such a key.
+    pub(crate) async fn still_excluded(
+        &self,
+        records: Vec<SubmissionRecord>,
+    ) -> Result<Vec<SubmissionRecord>, ServiceError> {
+        let (registry, mut has_shared, mut excluded) =
+            (self.intake.registry().await?, BTreeMap::new(), Vec::new());
+        for record in records {
+            let has_shared = *has_shared
+                .entry(record.program.clone())
+                .or_insert_with(|| !registry.shared_keys(&record.program).is_empty());
+            if !has_shared
+                || Box::pin(
+                    self.is_excluded(&record, &self.kernel.statements_about(record.id).await?),
+                )
+                .await?
+            {
+                excluded.push(record);
+            }
+        }
+        Ok(excluded)
     }
 
     /// The work for the names with these keys, in one program or in all.

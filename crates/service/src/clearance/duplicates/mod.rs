@@ -342,6 +342,30 @@ impl ClearanceService {
         Ok(contents)
     }
 
+    /// The files of every version together; `None` unless the files were amended.
+    pub(super) async fn all_versions(
+        &self,
+        submission: Uuid,
+    ) -> Result<Option<Contents>, ServiceError> {
+        let read = async {
+            let lists = self.kernel.ledger.manifests_of(submission).await?;
+            if lists.len() <= 2 || self.is_destroyed(submission).await? {
+                return Ok(None);
+            }
+            let mut contents = Contents::default();
+            for stored in lists {
+                if let Some(list) = self.list_if_stored(submission, stored.openings).await? {
+                    contents.add(&list);
+                }
+            }
+            Ok::<_, ServiceError>(Some(contents))
+        };
+        match read.await {
+            Err(error) if error.is_damage() => Ok(None),
+            contents => contents,
+        }
+    }
+
     /// `None` if the list itself was erased.
     pub(super) async fn list_if_stored(
         &self,

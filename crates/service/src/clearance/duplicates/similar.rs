@@ -25,15 +25,15 @@ pub(super) struct Reach {
     pub files: usize,
     /// Copies of one file, and other submissions in all.
     pub copies: u32,
-    /// Whether a copy in a task request counts.
-    pub has_requests: bool,
+    /// Whether a copy counts in a task request and in an earlier version too.
+    pub is_everywhere: bool,
 }
 
 impl Reach {
-    pub(super) const REVIEW: Self = Self { files: 100, copies: 64, has_requests: false };
+    pub(super) const REVIEW: Self = Self { files: 100, copies: 64, is_everywhere: false };
 
     pub(super) const fn of_erasure(is_objection: bool) -> Self {
-        Self { files: 1_000, copies: u32::MAX, has_requests: is_objection }
+        Self { files: 1_000, copies: u32::MAX, is_everywhere: is_objection }
     }
 
     /// The files whose text is compared, out of these sizes.
@@ -117,9 +117,16 @@ impl ClearanceService {
             let Some(other) = other.filter(|other| other.lifecycle().has_content()) else {
                 continue;
             };
-            let contents = self.contents_of(holder).await?;
+            let mut contents = None;
+            if reach.is_everywhere && holder != record.id {
+                contents = Box::pin(self.all_versions(holder)).await?;
+            }
+            let contents = match contents {
+                Some(contents) => contents,
+                None => self.contents_of(holder).await?,
+            };
             let mut work = reach.largest(&contents.work);
-            if reach.has_requests {
+            if reach.is_everywhere {
                 work.extend(reach.largest(&contents.request));
             }
             let work: HashMap<u64, Hash> =

@@ -22,6 +22,14 @@ pub(crate) fn loses_entries(succession: &Succession) -> bool {
     last.is_none_or(|last| last.size > succession.size || last.origin != succession.old_origin())
 }
 
+impl crate::kernel::Kernel {
+    /// The position of the latest restore that lost entries.
+    pub(crate) fn last_loss(&self) -> Option<attestry_proof::size::LeafIndex> {
+        let mut successions = self.log.lineage().successions().iter();
+        successions.rfind(|it| loses_entries(it)).map(|it| attestry_proof::size::LeafIndex(it.size))
+    }
+}
+
 /// The ID of the case in which a program checks what this succession lost.
 pub(crate) fn check_case(succession: &Succession, program: &str) -> Uuid {
     let name = format!("attestry/restore-check/v1\n{}\n{program}", succession.successor);

@@ -35,6 +35,8 @@ pub(crate) struct JournalFacts {
     submitters: HashMap<Hash, Submitters>,
     /// By case and submission, until the files are banned.
     erased_claims: BTreeMap<(Uuid, Uuid), Arc<ErasedClaim>>,
+    /// By case and submission: the submissions that had a copy when it was claimed or erased.
+    copies: HashMap<Uuid, HashMap<Uuid, BTreeSet<Uuid>>>,
 }
 
 /// What recognizes the content of a claim after another case has erased it.
@@ -97,6 +99,15 @@ impl JournalFacts {
             }
             Some(Safeguard::Banned(ban)) => {
                 self.note_erased_claim(&ban);
+                if !ban.copies.is_empty() {
+                    let copies = self
+                        .copies
+                        .entry(ban.case.0)
+                        .or_default()
+                        .entry(ban.submission.0)
+                        .or_default();
+                    copies.extend(ban.copies.iter().map(|copy| copy.0));
+                }
                 let Banned { owner, claim, files, copy_owners, .. } = ban;
                 for file in files {
                     let submitters = self.submitters.entry(file.0).or_default();
@@ -137,6 +148,11 @@ impl JournalFacts {
     /// The claims whose content another case has erased, and that have banned nothing yet. Some may have failed.
     pub(crate) fn erased_claims(&self) -> Vec<Arc<ErasedClaim>> {
         self.erased_claims.values().cloned().collect()
+    }
+
+    /// For each submission of a case, those that had a copy when it was claimed or erased.
+    pub(crate) fn copies_in(&self, case: Uuid) -> HashMap<Uuid, BTreeSet<Uuid>> {
+        self.copies.get(&case).cloned().unwrap_or_default()
     }
 
     /// Whether the journal has a revocation of this key, which a restore may have been unable to log again.

@@ -18,6 +18,15 @@ use crate::{
 };
 
 impl LegalService {
+    /// Whether the approval text in force is an earlier one that says, without exception, that there is no duty to preserve.
+    fn approval_denies_holds(&self) -> bool {
+        let policies = self.kernel.policies();
+        let text = policies
+            .clauses()
+            .current("case-approval", attestry_drafting::envelopes::DEFAULT_LOCALE);
+        text.is_some_and(|it| ["1.0", "2.0"].contains(&it.version()))
+    }
+
     pub(crate) async fn judge_case_approval(
         &self,
         key: &KeyRecord,
@@ -57,6 +66,15 @@ impl LegalService {
         }
         if self.is_party(key, &self.concerned_by(case).await?).await? {
             return Err(refused(&Refusal::Party.to_string()).because(Cause::OfficerIsParty));
+        }
+        if self.approval_denies_holds()
+            && self.any_held(&self.concerned_by(case).await?, false).await?
+        {
+            return Err(refused(
+                "a legal hold covers this content, and the approval text of this service says that you know of no duty to preserve it; \
+                 release the hold first, or ask the operator to install version 3.0 of the clause set case-approval",
+            )
+            .into());
         }
         let unchanged = vec![
             Precondition::Case { case, at: record.step },

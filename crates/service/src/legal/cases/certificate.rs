@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use attestry_api::legal::matters::Activity;
-use attestry_export::erasure::{Answer, Approval, Certificate, Erasure, Findings, Recipient};
+use attestry_export::erasure::{Approval, Certificate, Erasure, Findings};
 
 use attestry_proof::{
     cose::{ContentType, SignedStatement},
@@ -21,15 +21,12 @@ use attestry_proof::{
 };
 use attestry_store::{
     ledger::{EntryRecord, KeyRecord, Role},
-    legal::{CaseRecord, recipients::RecipientState},
+    legal::CaseRecord,
 };
 use chrono::DateTime;
 use uuid::Uuid;
 
-use super::{
-    super::recipients::RECIPIENTS_MAX, exposure::Exposure, findings::count_copies_taken,
-    restored::is_repeated,
-};
+use super::{exposure::Exposure, findings::count_copies_taken, restored::is_repeated};
 use crate::{
     ServiceError, boxed,
     kernel::{access::is_export_of_records, genesis::timestamp},
@@ -70,6 +67,7 @@ impl LegalService {
         if self.is_about(caller, &record, &self.concerned_by(case).await?).await? {
             findings.claimant = None;
             findings.organization = None;
+            findings.descriptions.clear();
         }
         Ok((certificate, findings))
     }
@@ -171,7 +169,7 @@ impl LegalService {
         proof: &mut Proof,
         signed: &mut HashMap<Hash, bool>,
         findings: &mut Findings,
-    ) -> Result<(), ServiceError> {
+    ) -> Result<Exposure, ServiceError> {
         signed.extend(self.decisive_steps(case).await?.into_iter().flatten());
         for submission in &findings.quarantined {
             self.add_status(*submission, proof).await?;
@@ -183,7 +181,7 @@ impl LegalService {
         let exposure = self.add_leftovers(case, &targets, findings).await?;
         findings.downloads = exposure.count(Activity::Downloaded);
         findings.exports = exposure.count(Activity::Exported);
-        Ok(())
+        Ok(exposure)
     }
 
     /// Adds a submission's latest public status.
@@ -251,8 +249,11 @@ impl LegalService {
         }
         findings.quarantined = quarantined;
         findings.is_unfinished = record.state == CaseState::Remediating;
+        let mut exposure = None;
         if erasures.is_empty() {
-            Box::pin(self.add_quarantine(case, &mut proof, &mut signed, &mut findings)).await?;
+            exposure = Some(
+                Box::pin(self.add_quarantine(case, &mut proof, &mut signed, &mut findings)).await?,
+            );
         }
         if erased_in_case == 0 || !findings.erased_elsewhere.is_empty() {
             let [decision, _] = self.decisive_steps(case).await?;
@@ -280,23 +281,29 @@ impl LegalService {
         let is_partial = only.is_none() && (own as u64) < erased_in_case;
         let approvals = self.approvals_among(case, &signed).await?;
         proof.extend(approvals.iter().map(|approval| (LeafIndex(approval.index), None)));
+        let exposure = match exposure {
+            Some(of_quarantine) => of_quarantine,
+            None => Box::pin(self.check_erasures(case, &erasures, &mut findings)).await?,
+        };
+        if only.is_some() {
+            findings.descriptions.clear();
+        }
+        // Otherwise the procedure that erased the content asked the recipients, and this case may never do so.
+        let has_asked =
+            erased_in_case > 0 || history.iter().any(|(state, _)| *state == CaseState::Propagating);
         let (mut recipients, has_more) =
-            self.recipients_certified(case, only, &mut findings).await?;
+            self.recipients_certified(case, &exposure, has_asked, &mut findings).await?;
+        if findings.is_unfinished {
+            recipients.clear();
+        }
         proof.extend(recipients.iter().filter_map(|it| Some((LeafIndex(it.index?), None))));
         let (proof, checkpoint) = self.prove(proof).await?;
-        if !erasures.is_empty() {
-            let exposure = Box::pin(self.check_erasures(case, &erasures, &mut findings)).await?;
-            // The other procedure asked the recipients, and this case may never do so.
-            let has_asked = history.iter().any(|(state, _)| *state == CaseState::Propagating);
-            if erased_in_case == 0 && !has_asked {
-                recipients = self.recipients_on_record(&exposure).await?;
-                findings.not_asked.clear();
-            }
-        }
         let erased = erasures.iter().map(|it| it.erased.subject.0);
         let originals =
             erased.chain(submissions.iter().chain(&findings.quarantined).copied()).collect();
-        self.count_copies(&originals, &mut findings).await?;
+        let copies = self.stored_copies(&originals).await?;
+        findings.copies = copies.len();
+        findings.copies_cleared = copies.iter().filter(|it| !it.cleared.is_empty()).count();
         let certificate = Certificate {
             case: SubmissionId(case),
             ground: self.ground_of_case(record),
@@ -415,65 +422,6 @@ impl LegalService {
             });
         }
         Ok(approvals)
-    }
-
-    /// The recipients of the case or of one submission, and whether there may be more.
-    async fn recipients_certified(
-        &self,
-        case: Uuid,
-        only: Option<Uuid>,
-        findings: &mut Findings,
-    ) -> Result<(Vec<Recipient>, bool), ServiceError> {
-        let store = self.kernel.ledger.recipients();
-        let records = store.of_case(case, RECIPIENTS_MAX).await?;
-        let has_more = records.len() == RECIPIENTS_MAX as usize;
-        let mut releases: BTreeSet<Uuid> = records.iter().map(|it| it.release.id).collect();
-        if let Some(submission) = only {
-            for release in releases.clone() {
-                if !store.concerned_in(case, release, u32::MAX).await?.contains(&submission) {
-                    releases.remove(&release);
-                }
-            }
-        }
-        let mut recipients = Vec::new();
-        for record in records.iter().filter(|record| releases.contains(&record.release.id)) {
-            let (answer, index) = match (record.state, record.remains) {
-                (RecipientState::PurgeConfirmed, _) => (Answer::Confirmed, record.confirmed),
-                (_, Some(declared)) => (Answer::Remains, Some(declared)),
-                _ => (Answer::Outstanding, None),
-            };
-            if answer == Answer::Outstanding && self.is_deletion_paused(record).await? {
-                findings.not_asked.insert(recipients.len());
-            }
-            recipients.push(Recipient {
-                name: self.recipient_name(record.recipient).await?,
-                key: record.recipient,
-                release: format!("{} {}", record.release.program, record.release.version),
-                answer,
-                since: time(record.changed_at)?,
-                index: index.map(|index| index.0),
-            });
-        }
-        Ok((recipients, has_more))
-    }
-
-    /// The recipients as the log shows them, for a case that has sent no deletion requests of its own.
-    async fn recipients_on_record(
-        &self,
-        exposure: &Exposure,
-    ) -> Result<Vec<Recipient>, ServiceError> {
-        let mut recipients = Vec::new();
-        for (key, release, has_deleted) in Vec::from_iter(exposure.recipients()) {
-            recipients.push(Recipient {
-                name: self.recipient_name(key).await?,
-                key,
-                release,
-                answer: if has_deleted { Answer::Confirmed } else { Answer::Outstanding },
-                since: time(self.kernel.now())?,
-                index: None,
-            });
-        }
-        Ok(recipients)
     }
 
     /// A recipient who is also a contractor is not named: they may have submitted the content.

@@ -243,11 +243,13 @@ impl LegalService {
         let asks = steps.last().filter(|_| record.state == CaseState::NeedsInfo).cloned();
         let fields = rules.form(ground).map(|form| fields_of(rules, form)).unwrap_or_default();
         let copied = rules.counter_form(ground).is_some_and(|form| form.is_copied);
+        let mut clocks = self.clocks_of(record).await?;
+        clocks.retain(|clock| clock.name != super::REPLY_DEADLINE);
         Ok(FollowedCase {
             case: self.show(record).await?,
             question: asks.map(|step| Question { step, fields }),
             reasons: steps.into_iter().filter(StepTold::is_for_both).collect(),
-            clocks: self.clocks_of(record).await?,
+            clocks,
             extensions: self.extensions_told(record, rules).await?,
             may_say: may_say(record, &answers, rules, ground)?,
             may_attach: may_attach(record.state, &answers),

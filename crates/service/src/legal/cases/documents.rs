@@ -197,6 +197,10 @@ impl LegalService {
         case: Uuid,
     ) -> Result<Vec<DocumentInfo>, ServiceError> {
         self.case_for_outsider(officer, case).await?;
+        self.documents_in(case).await
+    }
+
+    pub(super) async fn documents_in(&self, case: Uuid) -> Result<Vec<DocumentInfo>, ServiceError> {
         let mut documents: Vec<DocumentInfo> = Vec::new();
         for (_, document) in self.attachments(case).await? {
             match documents.iter_mut().find(|it| {

@@ -158,8 +158,11 @@ impl LegalService {
         found: &mut Findings,
     ) -> Result<(), ServiceError> {
         let until = Instant::now() + DRAFTS_WITHIN;
-        for record in self.item_records().await?.into_iter().filter(|it| it.kind == ItemKind::Draft)
-        {
+        let programs =
+            self.programs_of(&Vec::from_iter(targets.iter().map(|it| it.submission))).await?;
+        let mut drafts = self.item_records().await?;
+        drafts.retain(|it| it.kind == ItemKind::Draft && programs.contains(&it.program));
+        for record in drafts {
             let id = record.vault_id;
             let compared = match timeout_at(until, self.has_erased_text(record, targets)).await {
                 Ok(compared) => unless_damaged(id, compared)?,
@@ -195,22 +198,21 @@ impl LegalService {
         Ok(false)
     }
 
-    /// Counts the other submissions that have a copy of these, whether or not these are erased yet.
-    pub(super) async fn count_copies(
+    /// The other submissions of the same programs that have a copy of these, whether or not these are erased yet.
+    pub(super) async fn stored_copies(
         &self,
         originals: &BTreeSet<Uuid>,
-        found: &mut Findings,
-    ) -> Result<(), ServiceError> {
+    ) -> Result<Vec<attestry_store::ledger::SubmissionRecord>, ServiceError> {
         let flagged = attestry_store::sets::try_in_sets(
             originals.iter().map(|id| self.intake.flagged_for(*id)),
         )
         .await?;
         let copies = BTreeSet::from_iter(flagged.iter().flatten().map(|it| it.submission));
+
+        let programs = self.programs_of(&Vec::from_iter(originals.iter().copied())).await?;
         let mut copies = self.kernel.records_of(&Vec::from_iter(&copies - originals)).await?;
-        copies.retain(|it| it.lifecycle().has_content());
-        found.copies = copies.len();
-        found.copies_cleared = copies.iter().filter(|it| !it.cleared.is_empty()).count();
-        Ok(())
+        copies.retain(|it| it.lifecycle().has_content() && programs.contains(&it.program));
+        Ok(copies)
     }
 
     /// Adds what lies outside these submissions: reported uses, and records that a restore may have lost.
@@ -224,7 +226,11 @@ impl LegalService {
         let ids: HashSet<Uuid> = targets.iter().map(|it| it.submission).collect();
         let mut listed = self.concerned_by(case).await?;
         listed.retain(|it| ids.contains(&it.submission));
-        let exposure = Box::pin(self.exposure(case, &listed)).await?;
+        let exposure =
+            Box::pin(self.exposure(case, &listed, super::copies::Programs::Listed)).await?;
+        let (record, file) = (self.kernel.case_record(case).await?, self.case_file(case).await?);
+        found.withheld_names = self.withheld_among(&record, &file, exposure.labs()).await?;
+        found.descriptions = ids.iter().map(|id| (*id, file.item(*id).caption())).collect();
         exposure.add_to(found);
         Ok(exposure)
     }

@@ -8,7 +8,7 @@ use attestry_proof::{
     hash::Hash,
     payload::{
         Payload, Record,
-        case::{CaseMoved, CaseState, MovedBecause},
+        case::{CaseChannel, CaseMoved, CaseState, MovedBecause},
         fields::{Digest, Salt, SubmissionId},
     },
 };
@@ -271,6 +271,11 @@ impl LegalService {
         because: MovedBecause,
     ) -> Result<(), ServiceError> {
         let (case, now) = (record.id, self.kernel.clock.now());
+        // The log must not say that an acknowledgment was sent to a claimant for whom there is no address.
+        let is_unaddressed = because == MovedBecause::AcknowledgementSent
+            && record.channel == CaseChannel::Officer
+            && self.claimant(record).await?.is_none();
+        let because = if is_unaddressed { MovedBecause::NoRecipients } else { because };
         let body = CaseMoved {
             case: SubmissionId(case),
             after: Digest(record.step_leaf),

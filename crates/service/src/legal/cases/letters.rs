@@ -136,11 +136,29 @@ impl LegalService {
             Blank::Due => told.due.to_owned(),
             Blank::Log => self.kernel.log.origin().to_owned(),
         };
-        self.notifications.letter(record.id, occasion, Recipient::outsider(addressee), value).await
+        let to = Recipient::outsider(addressee);
+        if occasion == Occasion::Upheld
+            && !self.is_about_content(record)
+            && policies.letters().is_some()
+        {
+            // The policy's text is about removing content.
+            let (case, link) = (record.id, value(Blank::Link));
+            let body = format!(
+                "Case {case} ({ground}): your request has been granted.\n\n{}\n\nSee the status of your case:\n\n{link}\n",
+                told.statement
+            );
+            let text = (format!("Decision on your request: {case}"), body);
+            let message = self.notifications.message_of(case, occasion.as_str(), to, text).await?;
+            return Ok(Some(Effect::Outbox(OutboxChange::Queue(Box::new(message)))));
+        }
+        self.notifications.letter(record.id, occasion, to, value).await
     }
 
     /// Whoever sent the notice, if they gave an address.
-    async fn claimant(&self, record: &CaseRecord) -> Result<Option<Addressee>, ServiceError> {
+    pub(super) async fn claimant(
+        &self,
+        record: &CaseRecord,
+    ) -> Result<Option<Addressee>, ServiceError> {
         if !matches!(record.channel, CaseChannel::Notice | CaseChannel::Officer) {
             return Ok(None);
         }

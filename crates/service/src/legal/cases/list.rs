@@ -13,6 +13,7 @@ use attestry_store::{
 use attestry_vault::VaultError;
 use uuid::Uuid;
 
+use super::disclosure::{Material, MatterReader};
 use crate::{ServiceError, boxed, kernel::case_access::OPERATIONS, legal::LegalService};
 
 /// A submission and one of its files.
@@ -168,7 +169,7 @@ impl LegalService {
 
     /// Officers list submissions of their program; those of `operations`, of any. What says which files a
     /// submission has goes with all of it: the rest could not be read, searched or exported without.
-    async fn require_concerned(
+    pub(super) async fn require_concerned(
         &self,
         office: &str,
         concerned: &[ConcernedSubmission],
@@ -201,10 +202,20 @@ impl LegalService {
         case: Uuid,
     ) -> Result<CaseRecord, ServiceError> {
         let record = self.case_for(caller, case).await?;
-        match self.is_about(caller, &record, &self.concerned_by(case).await?).await? {
-            true => Err(crate::kernel::case_access::no_case(case)),
-            false => Ok(record),
-        }
+        let reader = self.reader_of(caller, &record, &self.concerned_by(case).await?).await?;
+        let is_shown = Material::Attachments.is_shown_to(reader);
+        is_shown.then_some(record).ok_or_else(|| crate::kernel::case_access::no_case(case))
+    }
+
+    /// What an officer who handles a case counts as in it.
+    pub(super) async fn reader_of(
+        &self,
+        officer: &KeyRecord,
+        record: &CaseRecord,
+        concerned: &[ConcernedSubmission],
+    ) -> Result<MatterReader, ServiceError> {
+        let is_party = self.is_about(officer, record, concerned).await?;
+        Ok(if is_party { MatterReader::Party } else { MatterReader::Officer })
     }
 
     /// Whether a case is known to be about work of a key's holder.

@@ -125,6 +125,19 @@ impl LegalService {
             for span in parties.cases_until(submission, size).await? {
                 add(span.case, MarkKind::Submission);
             }
+            let (copies, originals) = (
+                self.intake.flagged_for(submission).await?,
+                self.intake.flagged(submission).await?,
+            );
+            let others = copies
+                .iter()
+                .map(|it| it.submission)
+                .chain(originals.iter().filter_map(|it| it.other));
+            for other in std::collections::BTreeSet::from_iter(others).into_iter().take(ALIKE_MAX) {
+                for span in parties.cases_until(other, size).await? {
+                    add(span.case, MarkKind::File);
+                }
+            }
             let mark = mark(&key, MarkKind::Submission, &submission.to_string());
             for case in parties.marked(mark.fingerprint, 0, limit).await? {
                 add(case, MarkKind::Submission);

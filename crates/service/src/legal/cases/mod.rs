@@ -3,15 +3,26 @@
 //! What is said in a case is a statement under the case's own key. The rules in `takedown.toml` say
 //! which steps there are; here is found out whether what they ask for is there.
 
+mod access_request;
 mod alert;
 mod approve;
 mod attach;
+mod case_file;
 mod certificate;
+mod certified_recipients;
 mod claimant;
+mod comparison;
+mod copies;
 mod counter;
+mod deadlines;
 #[doc(hidden)]
 pub mod deletions;
-mod deliveries;
+pub(crate) mod disclosure;
+mod edit;
+mod events;
+mod preparation;
+mod reply;
+
 mod documents;
 mod exposure;
 mod extend;
@@ -65,8 +76,12 @@ pub use self::{
 
 #[doc(hidden)]
 pub use self::{
+    case_file::{CaseFile, ExportedPackage, ItemText},
+    deadlines::REPLY_DEADLINE,
     documents::check_document,
+    events::{CaseEvent, EventKind},
     leads::Leads,
+    matter::{Matter, MatterSummary},
     next::{CaseAction, Obstacle},
     requester::Identity,
 };

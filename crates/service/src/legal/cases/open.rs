@@ -185,6 +185,7 @@ impl LegalService {
             None => (None, None),
             Some((digest, link)) => (Some(digest), Some(self.keep_link(case, &link).await?)),
         };
+        let is_entered = new.entered.is_some();
         let body = CaseOpened {
             case: SubmissionId(case),
             program: named(&new.program)?,
@@ -207,6 +208,9 @@ impl LegalService {
             lock,
             at: runs_from,
         };
+        if is_entered {
+            self.kernel.ledger.scope().set_unanswered(case, true).await?;
+        }
         let about = Subject::Submission(case);
         let mut effects: Vec<Effect> = std::iter::once(effect).chain(kept).collect();
         if !new.marks.is_empty() {

@@ -79,6 +79,7 @@ impl LegalService {
         let record = self.kernel.case_record(case).await?;
         let has_ended = matches!(record.state, CaseState::Restored | CaseState::Closed);
         Ok(record.is_claim()
+            && self.is_about_content(&record)
             && (!has_ended || !self.kernel.ledger.parties().locked_by(case).await?.is_empty()))
     }
 }

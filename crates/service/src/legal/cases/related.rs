@@ -53,7 +53,8 @@ impl LegalService {
         Ok(named.iter().map(|it| it.id).collect())
     }
 
-    /// Submissions outside a case that have content which it is about, before and after the erasure.
+    /// Submissions outside a case that have content which it is about, before and after the erasure, in the programs
+    /// that the caller may know of.
     #[boxed]
     pub async fn duplicates_in_case(
         &self,
@@ -89,6 +90,11 @@ impl LegalService {
         for ((of, submission), files) in shared {
             let Some(record) = self.kernel.ledger.submission(submission).await? else { continue };
             let (is_cleared, program) = (!record.cleared.is_empty(), record.program);
+            if !self.kernel.handles_all_programs(caller)
+                && !self.kernel.handles_cases_of(caller, &program)
+            {
+                continue;
+            }
             listed.push(CaseDuplicate { of, submission, program, files: files.len(), is_cleared });
         }
         Ok(listed)

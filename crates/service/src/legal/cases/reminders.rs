@@ -83,7 +83,8 @@ impl LegalService {
             return Ok(());
         }
         let notices = self.kernel.ledger.notices();
-        let open = self.with_deadlines(self.kernel.ledger.legal().open_cases(None).await?)?;
+        Box::pin(self.announce_referrals()).await?;
+        let open = self.pending_cases(None).await?;
         if open.is_empty() {
             return Ok(());
         }

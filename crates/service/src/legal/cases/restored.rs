@@ -25,10 +25,7 @@ use uuid::Uuid;
 use super::suspension::derived_id;
 use crate::{
     ServiceError,
-    kernel::{
-        genesis::timestamp,
-        safeguards::check::{check_case, loses_entries},
-    },
+    kernel::{genesis::timestamp, safeguards::check::check_case},
     legal::LegalService,
     recovery::{Doubtful, Recovered},
 };
@@ -54,8 +51,7 @@ const KEYLESS_NOTICE: &str = "The contractor of the listed work cannot withdraw 
 impl LegalService {
     /// The position of the latest restore that lost entries.
     pub(super) fn last_loss(&self) -> Option<LeafIndex> {
-        let mut successions = self.kernel.log.lineage().successions().iter();
-        successions.rfind(|it| loses_entries(it)).map(|it| LeafIndex(it.size))
+        self.kernel.last_loss()
     }
 
     /// Whether an entry that a restore lost may have superseded this one.

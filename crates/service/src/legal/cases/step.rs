@@ -9,7 +9,7 @@ use attestry_policy::takedown::{
 use attestry_proof::{
     key::Thumbprint,
     payload::{
-        case::{AnswerSays, CaseState, CaseStep},
+        case::{AnswerSays, CaseChannel, CaseState, CaseStep},
         fields::Date,
     },
 };
@@ -87,6 +87,10 @@ impl LegalService {
             Some(named) => Some(self.list(key, &record, named).await?),
             None => None,
         };
+        if new_list.is_some() && !self.is_about_content(&record) {
+            let reason = "a case on this ground removes nothing, so it lists no content".to_owned();
+            return Err(ServiceError::CaseStep { case, state: record.state, reason }.into());
+        }
         // Whoever is a party stays one when a new list leaves them out, and what was ordered stays so.
         let before = self.concerned_by(record.id).await?;
         let concerned = new_list.clone().unwrap_or_else(|| before.clone());
@@ -122,6 +126,11 @@ impl LegalService {
             // An earlier release accepted any hash in a list.
             self.require_files(self.office_in(key, &record), &concerned).await?;
         }
+        if (record.state, said.to) == (CaseState::Upheld, CaseState::Closed)
+            && !self.is_about_content(&record)
+        {
+            self.require_reply(&record).await?;
+        }
         if said.to == CaseState::Propagating && new_list.is_none() {
             self.spare_releases((record.id, record.concerned), &concerned).await?;
         }
@@ -149,6 +158,9 @@ impl LegalService {
             lock,
             at,
         };
+        if record.state == CaseState::Closed && record.channel == CaseChannel::Officer {
+            self.kernel.ledger.scope().set_unanswered(case, true).await?;
+        }
         let statement = said.statement.as_ref().map(|text| text.as_str());
         let outcome = Outcome { to: said.to, statement, concerned: &concerned, lock };
         let mut effects = self.letters_of(&record, &outcome).await?;
@@ -385,7 +397,7 @@ impl LegalService {
     }
 
     /// Holds that only preserve do not keep content from being restored.
-    async fn any_held(
+    pub(super) async fn any_held(
         &self,
         concerned: &[ConcernedSubmission],
         is_restoring: bool,

@@ -170,7 +170,7 @@ impl LegalService {
             ground: ground.title.to_string(),
             source: ground.source.to_string(),
             state: record.state,
-            history: self.kernel.ledger.legal().case_history(record.id).await?,
+            history: Box::pin(self.told_history(record)).await?.1,
             is_concerned: span.until.is_none(),
             is_locked: self
                 .kernel

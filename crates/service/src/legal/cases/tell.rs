@@ -2,7 +2,6 @@
 
 use std::collections::HashSet;
 
-use attestry_policy::takedown::{Extension, State};
 use attestry_proof::{
     hash::Hash,
     payload::{
@@ -14,8 +13,8 @@ use attestry_proof::{
 use attestry_store::{
     ledger::KeyRecord,
     legal::{
-        CaseApprovalRecord, CaseRecord, ConcernedSubmission, OpenCase,
-        parties::{AnswerRecord, Duplicates, ExtensionRecord},
+        CaseApprovalRecord, CaseRecord, ConcernedSubmission,
+        parties::{AnswerRecord, Duplicates},
         recipients::RecipientState,
     },
 };
@@ -24,8 +23,12 @@ use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
 use super::{
-    super::recipients::RecipientTold, counter::CounterTold, extend::ExtensionTold,
-    marks::AlikeCase, rules_of, state_of, step::times_of, unruled,
+    super::recipients::RecipientTold,
+    counter::CounterTold,
+    disclosure::{Material, MatterReader},
+    extend::ExtensionTold,
+    marks::AlikeCase,
+    rules_of, state_of, unruled,
 };
 use crate::{
     ServiceError, boxed,
@@ -138,31 +141,6 @@ pub struct PublicCase {
     pub recipients: Vec<(RecipientState, u64)>,
 }
 
-/// Times that run. Nobody can say what is due in a case whose ground is gone from the rules, and the others are
-/// shown all the same.
-fn running(clocks: Result<Vec<CaseClock>, ServiceError>) -> Result<Vec<CaseClock>, ServiceError> {
-    match clocks {
-        Ok(clocks) => Ok(clocks.into_iter().filter(|clock| clock.met.is_none()).collect()),
-        Err(ServiceError::Malformed { .. }) => Ok(Vec::new()),
-        Err(error) => Err(error),
-    }
-}
-
-/// The arrival of each counter-notice, with the history after it: those that moved the case, and of the signed
-/// `arrivals` those that found it countered already.
-fn counter_notices<'a>(
-    history: &'a [(CaseState, i64)],
-    arrivals: &[i64],
-) -> Vec<(i64, &'a [(CaseState, i64)])> {
-    let moves = history.iter().enumerate().map(|(position, (_, at))| (position, *at));
-    let added = arrivals
-        .iter()
-        .filter_map(|at| Some((history.iter().rposition(|(_, since)| since < at)?, *at)));
-    let all =
-        moves.chain(added).filter(|(position, _)| history[*position].0 == CaseState::Countered);
-    all.map(|(position, at)| (at, &history[position + 1..])).collect()
-}
-
 impl LegalService {
     /// A case, with everything that its officers need for the next step.
     ///
@@ -170,6 +148,14 @@ impl LegalService {
     /// [`ServiceError::NotFound`], or a failing store or vault.
     #[boxed]
     pub async fn case(&self, caller: &KeyRecord, case: Uuid) -> Result<CaseTold, ServiceError> {
+        Ok(self.case_with_reader(caller, case).await?.0)
+    }
+
+    pub(super) async fn case_with_reader(
+        &self,
+        caller: &KeyRecord,
+        case: Uuid,
+    ) -> Result<(CaseTold, MatterReader), ServiceError> {
         let record = self.case_for(caller, case).await?;
         let concerned = self.concerned_by(case).await?;
         // Once some of its files are erased, the list is what it was only in the case's own records.
@@ -182,10 +168,13 @@ impl LegalService {
         }
         let notice = self.notice_now(&record).await?;
         let policies = self.kernel.policies();
-        let is_party = self.is_about(caller, &record, &concerned).await?;
+        let (reader, alike) = tokio::try_join!(
+            Box::pin(self.reader_of(caller, &record, &concerned)),
+            Box::pin(self.alike(caller, &record, &concerned, notice.as_ref()))
+        )?;
         let told = CaseTold {
             extensions: self.extensions_told(&record, rules_of(&policies)?).await?,
-            alike: self.alike(caller, &record, &concerned, notice.as_ref()).await?,
+            alike,
             uses: self.uses_in_case(caller, case, LeafIndex(u64::MAX)).await?,
             duplicates: self.kernel.ledger.parties().duplicates(case).await?,
             counter_notices: self.counters_told(case).await?,
@@ -205,12 +194,14 @@ impl LegalService {
             ),
             record,
         };
-        if !is_party {
-            return Ok(told);
+        if Material::Correspondence.is_shown_to(reader) {
+            return Ok((told, reader));
         }
-        // Whatever their roles, a contractor does not learn who objects.
         let (answers, counter_notices, alike) = Default::default();
-        Ok(CaseTold { notice: None, entered: None, answers, counter_notices, alike, ..told })
+        Ok((
+            CaseTold { notice: None, entered: None, answers, counter_notices, alike, ..told },
+            reader,
+        ))
     }
 
     /// Cases that the caller handles, newest first: a page of those opened before `before`.
@@ -255,8 +246,11 @@ impl LegalService {
         caller: &KeyRecord,
         before: LeafIndex,
     ) -> Result<Vec<CaseOnBoard>, ServiceError> {
-        let records = self.cases(caller, before).await?;
-        self.on_board(records).await
+        let mut board = Vec::new();
+        for record in self.cases(caller, before).await? {
+            board.push(self.on_board(record).await?);
+        }
+        Ok(board)
     }
 
     /// Cases that are not closed, as above: what is due first comes first. A page of those after the first `from`,
@@ -293,40 +287,17 @@ impl LegalService {
         let program = caller.program.as_str();
         self.kernel.authorize(Some(caller), Action::HandleCases, Thing::Program(program))?;
         let program = Some(program).filter(|program| *program != OPERATIONS);
-        let mut open = self.kernel.ledger.legal().open_cases(program).await?;
+        let mut board = self.pending_cases(program).await?;
         let referred = self.referred(program, LeafIndex(u64::MAX), u32::MAX).await?;
         let referred: HashSet<Uuid> = referred.iter().map(|record| record.id).collect();
         if !referred.is_empty() {
-            let notices = self.kernel.ledger.legal().open_cases(Some(OPERATIONS)).await?;
-            open.extend(notices.into_iter().filter(|it| referred.contains(&it.record.id)));
+            let notices = self.pending_cases(Some(OPERATIONS)).await?;
+            board.extend(notices.into_iter().filter(|it| referred.contains(&it.record.id)));
         }
-        let mut board = self.with_deadlines(open)?;
+
         for case in board.iter_mut().filter(|case| case.clocks.iter().any(|clock| clock.overdue)) {
             let paused = self.paused_deadlines(&case.record).await?;
             case.clocks.retain(|clock| !paused.contains(&clock.name));
-        }
-        Ok(board)
-    }
-
-    /// Open cases, each with its running deadlines.
-    pub(super) fn with_deadlines(
-        &self,
-        open: Vec<OpenCase>,
-    ) -> Result<Vec<CaseOnBoard>, ServiceError> {
-        let mut board = Vec::with_capacity(open.len());
-        for OpenCase { record, history, countered, extensions } in open {
-            let clocks = self.all_clocks(&record, &history, countered.as_slice(), &extensions);
-            board.push(CaseOnBoard { record, history, clocks: running(clocks)? });
-        }
-        Ok(board)
-    }
-
-    async fn on_board(&self, records: Vec<CaseRecord>) -> Result<Vec<CaseOnBoard>, ServiceError> {
-        let mut board = Vec::with_capacity(records.len());
-        for record in records {
-            let history = self.kernel.ledger.legal().case_history(record.id).await?;
-            let clocks = running(self.clocks_of(&record).await)?;
-            board.push(CaseOnBoard { record, history, clocks });
         }
         Ok(board)
     }
@@ -349,12 +320,13 @@ impl LegalService {
         let policies = self.kernel.policies();
         let ground = rules_of(&policies)?.ground(&record.ground);
         let class = ground.map_or("other", |ground| ground.public_class.as_str());
+        let (state, history) = Box::pin(self.told_history(record)).await?;
         Ok(PublicCase {
             id: record.id,
             opened: record.opened,
             class: class.to_owned(),
-            state: record.state,
-            history: self.kernel.ledger.legal().case_history(record.id).await?,
+            state,
+            history,
             erased: self.kernel.ledger.legal().erasures_of(record.id).await?.1,
             releases: match ground.is_some_and(|ground| !ground.is_silent) {
                 true => {
@@ -368,79 +340,6 @@ impl LegalService {
             },
             recipients: self.kernel.ledger.recipients().count_in(record.id).await?,
         })
-    }
-
-    /// Times of a case, now.
-    pub(super) async fn clocks_of(
-        &self,
-        record: &CaseRecord,
-    ) -> Result<Vec<CaseClock>, ServiceError> {
-        let history = self.kernel.ledger.legal().case_history(record.id).await?;
-        let extensions = self.kernel.ledger.parties().extensions(record.id).await?;
-        let counters = match history.iter().any(|(state, _)| *state == CaseState::Countered) {
-            true => self.kernel.ledger.parties().counters(record.id).await?,
-            false => Vec::new(),
-        };
-        let arrivals: Vec<i64> = counters.iter().map(|counter| counter.at).collect();
-        let mut clocks = self.all_clocks(record, &history, &arrivals, &extensions)?;
-        if clocks.iter().any(|clock| clock.overdue) {
-            let paused = self.paused_deadlines(record).await?;
-            clocks.iter_mut().for_each(|clock| clock.overdue &= !paused.contains(&clock.name));
-        }
-        Ok(clocks)
-    }
-
-    /// The clocks of a case, and one more for each counter-notice that arrived after the one that moved it.
-    fn all_clocks(
-        &self,
-        record: &CaseRecord,
-        history: &[(CaseState, i64)],
-        arrivals: &[i64],
-        extensions: &[ExtensionRecord],
-    ) -> Result<Vec<CaseClock>, ServiceError> {
-        let mut clocks = self.clocks(record, &times_of(history.to_vec())?, extensions)?;
-        for (at, since) in counter_notices(history, arrivals) {
-            let own = [&[(CaseState::Countered, at)][..], since].concat();
-            for clock in self.clocks(record, &times_of(own)?, extensions)? {
-                let is_known =
-                    |it: &CaseClock| it.name == clock.name && it.started == clock.started;
-                if clock.started.timestamp() == at && !clocks.iter().any(is_known) {
-                    clocks.push(clock);
-                }
-            }
-        }
-        Ok(clocks)
-    }
-
-    fn clocks(
-        &self,
-        record: &CaseRecord,
-        history: &[(State, DateTime<Utc>)],
-        extensions: &[ExtensionRecord],
-    ) -> Result<Vec<CaseClock>, ServiceError> {
-        let policies = self.kernel.policies();
-        let rules = rules_of(&policies)?;
-        let ground = rules.ground(&record.ground).ok_or_else(|| unruled(&record.ground))?;
-        let given = extensions.iter().map(|it| Extension {
-            deadline: &it.deadline,
-            at: DateTime::from_timestamp(it.at, 0).unwrap_or_default(),
-        });
-        let given: Vec<Extension<'_>> = given.collect();
-        let clocks = rules.clocks(ground, history, &given, self.kernel.clock.now());
-        Ok(clocks
-            .into_iter()
-            .map(|clock| CaseClock {
-                name: clock.name.to_owned(),
-                title: clock.title.to_owned(),
-                source: clock.source.to_owned(),
-                started: clock.started,
-                due_earliest: clock.due_earliest,
-                due: clock.due,
-                due_if_extended: clock.due_if_extended,
-                met: clock.met,
-                overdue: clock.overdue,
-            })
-            .collect())
     }
 
     fn next_states(&self, record: &CaseRecord) -> Result<Vec<&'static str>, ServiceError> {

@@ -83,8 +83,7 @@ impl LegalService {
         {
             return Ok(overdue);
         }
-        let open = self.kernel.ledger.legal().open_cases(None).await?;
-        let board = self.with_deadlines(open)?;
+        let board = self.pending_cases(None).await?;
         let overdue = board.iter().filter(|case| case.clocks.iter().any(|it| it.overdue)).count();
         counted.overdue = Some((now, overdue));
         Ok(overdue)

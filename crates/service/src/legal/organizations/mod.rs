@@ -2,6 +2,7 @@
 
 mod edit;
 pub mod list;
+mod questions;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,8 +38,7 @@ use crate::{
 
 /// Most submissions that the answer to a change lists.
 const MATCHES_MAX: usize = 100;
-/// Excluded names for which it lists similar ones.
-const COMPARED_MAX: usize = 10;
+
 /// Waiting submissions that are decided before a change is answered. The job decides the others.
 const DECIDED_AT_ONCE: usize = 20;
 
@@ -52,7 +52,8 @@ fn info(
     program: &str,
     organization: &Organization,
 ) -> OrganizationInfo {
-    let Organization { name, aliases, former_names, subsidiaries, excluded } = organization.clone();
+    let Organization { name, aliases, former_names, subsidiaries, unrelated, excluded } =
+        organization.clone();
     let blocked = registry.excludes(&officer.program, &name);
     OrganizationInfo {
         name,
@@ -60,6 +61,7 @@ fn info(
         aliases,
         former_names,
         subsidiaries,
+        unrelated,
         excluded,
         blocked,
     }
@@ -163,29 +165,18 @@ impl LegalService {
         let blocked =
             Vec::from_iter(answer.saved.iter().filter(|it| it.blocked).map(|it| it.name.as_str()));
         let matches = self.work_for(&registry, programs_of(program), &blocked).await?;
+        let matches = self.clearance.still_excluded(matches).await?;
         answer.matches_total = matches.len() as u64;
+        let saved = BTreeSet::from_iter(answer.saved.iter().map(|it| it.name.clone()));
+        answer.open = self.name_questions(officer, &|name| saved.contains(name), stated).await?;
+        answer.similar = answer
+            .open
+            .questions
+            .iter()
+            .filter(|it| !it.is_excluded)
+            .map(|it| it.name.clone())
+            .collect();
         let mut noting = Vec::new();
-        for name in Vec::from_iter(registry.names_of(program, blocked.iter().copied()))
-            .into_iter()
-            .take(COMPARED_MAX)
-        {
-            for (_, declared, submission) in
-                Box::pin(self.declared_similar(programs_of(program), name)).await?
-            {
-                if let Some(submission) = submission
-                    && !registry.excludes(program, &declared)
-                    && !answer.similar.contains(&declared)
-                {
-                    answer.similar.push(declared);
-                    noting.push(self.kernel.note_access(
-                        officer,
-                        submission,
-                        (AccessAct::View, AccessObject::Record),
-                        stated,
-                    ));
-                }
-            }
-        }
         for record in matches.into_iter().take(MATCHES_MAX) {
             noting.push(self.kernel.note_access(
                 officer,
@@ -222,10 +213,10 @@ impl LegalService {
         let registry = self.intake.registry().await?;
         let mut directory = registry.programs.get(&officer.program).cloned().unwrap_or_default();
         let apply = move || {
-            let names = changes
-                .iter()
-                .map(|it| edit::apply(&mut directory, it))
-                .collect::<Result<BTreeSet<_>, _>>()?;
+            let mut names = BTreeSet::new();
+            for change in &changes {
+                names.extend(edit::apply(&mut directory, change)?);
+            }
             let fits = directory.all().flat_map(Organization::all_names).count() <= edit::NAMES_MAX;
             fits.then_some((names, directory)).ok_or_else(too_many)
         };
@@ -317,7 +308,11 @@ impl LegalService {
     ) -> Result<Vec<Uuid>, ServiceError> {
         let mut waiting = Vec::new();
         for program in now.programs.keys() {
-            let lifted = before.excluded_keys(program) - now.excluded_keys(program);
+            let mut lifted = before.excluded_keys(program) - now.excluded_keys(program);
+            let freed = now
+                .unrelated_names(program)
+                .filter(|it| before.excludes(program, it) && !now.excludes(program, it));
+            lifted.extend(freed.flat_map(keys_with_any_form));
             for record in self.clearance.work_done_for(&lifted, programs_of(program)).await? {
                 if record.current_review().is_some_and(|it| it.accepted)
                     && !record.lifecycle().is_withdrawn()

@@ -18,6 +18,8 @@ const WORDS_MAX: usize = 6;
 /// Most distinct places at which a name may begin.
 const STARTS_MAX: usize = 1_000;
 const CONNECTORS: [&str; 9] = ["&", "+", "and", "of", "for", "de", "und", "van", "von"];
+/// Words that introduce a name in a letter.
+const HEADINGS: [&str; 6] = ["To", "From", "Dear", "Re", "Attn", "Cc"];
 
 /// How a name relates to the letter, from the most certain to the least.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -102,7 +104,10 @@ fn compare(words: &[&str], known: &str) -> Option<(Resemblance, String)> {
 fn with_legal_forms(text: &str) -> Vec<String> {
     let named = text.lines().flat_map(runs).filter_map(|run| {
         let end = (2..=run.len().min(WORDS_MAX)).rfind(|end| has_form(&run[..*end].join(" ")))?;
-        Some(run[..end].join(" "))
+        // A letter's heading is not part of the name.
+        let start =
+            run.iter().take(end.saturating_sub(2)).take_while(|it| HEADINGS.contains(it)).count();
+        Some(run[start..end].join(" "))
     });
     named.take(STARTS_MAX).collect()
 }
@@ -176,13 +181,23 @@ impl LegalService {
         }) {
             mention.resemblance = Resemblance::Partial;
         }
-        Ok((found, starts.len() <= STARTS_MAX))
+        let (unspaced, is_whole) = Box::pin(self.unspaced_mentions(program, text)).await?;
+        found.extend(unspaced);
+        Ok((found, is_whole && starts.len() <= STARTS_MAX))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_heading_is_not_part_of_a_name() {
+        assert_eq!(
+            with_legal_forms("To Harbor Data Ltd\nDear Acme Inc\nTo Ltd"),
+            ["Harbor Data Ltd", "Acme Inc", "To Ltd"]
+        );
+    }
 
     #[test]
     fn a_name_is_one_run_however_the_letter_sets_it() {

@@ -15,6 +15,7 @@ mod mentions;
 mod names;
 mod query;
 mod suggestions;
+mod unspaced;
 
 pub use self::find::{Found, LookedFor, Place, Searched, findable_states};
 pub(super) use self::query::{alternatives, require_words};

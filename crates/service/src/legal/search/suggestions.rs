@@ -6,7 +6,9 @@ use std::{
 };
 
 use attestry_api::legal::organizations::NameHints;
-use attestry_drafting::organizations::{OrganizationName, declared_keys, keys};
+use attestry_drafting::organizations::{
+    OrganizationName, declared_keys, have_different_forms, keys,
+};
 use attestry_scrub::is_ordinary_word;
 use uuid::Uuid;
 
@@ -29,6 +31,8 @@ const SUGGESTIONS_MAX: usize = 8;
 const CANDIDATES_MAX: u32 = 256;
 /// Submissions whose names are decrypted for one alternative.
 const OPENED_MAX: usize = 12;
+/// Submissions with an excluded name that are opened to find its other legal forms.
+const FORMS_OPENED_MAX: u32 = 50;
 /// What a shared distinctive word adds to a candidate's score, which otherwise counts the letters of shared near keys.
 const DISTINCTIVE_WORD_SCORE: usize = 32;
 
@@ -131,6 +135,41 @@ impl LegalService {
         self.declared_like(program, typed, &name_words(typed)).await
     }
 
+    /// The declared names that differ from this one only in their legal form. The index has no legal forms, so this opens
+    /// a sample of the submissions with the name.
+    pub(in crate::legal) async fn declared_in_other_forms(
+        &self,
+        program: Option<&str>,
+        typed: &str,
+    ) -> Result<Vec<Suggestion>, ServiceError> {
+        let (key, own) = (self.kernel.vault.submission_key(TERMS).await?, keys(typed));
+        let searches = Vec::from_iter(own.iter().map(|name| {
+            let facts = [Fact::Name(name)].into_iter().chain(program.map(|_| Fact::In(program)));
+            Vec::from_iter(facts.map(|it| it.term(&key)))
+        }));
+        let having =
+            self.kernel.ledger.search().find_each_stated(&searches, FORMS_OPENED_MAX).await?;
+        let mut found = Vec::new();
+        for id in BTreeSet::from_iter(having.into_iter().flatten()) {
+            let names = self.names_declared_in(id).await?.into_iter();
+            let namesakes =
+                names.filter(|it| have_different_forms(it, typed) && !keys(it).is_disjoint(&own));
+            found.extend(namesakes.map(|declared| (0, declared, Some(id))));
+        }
+        Ok(found)
+    }
+
+    /// Empty if the submission is erased or damaged.
+    async fn names_declared_in(&self, id: Uuid) -> Result<Vec<String>, ServiceError> {
+        if self.kernel.ledger.submission(id).await?.is_none_or(|it| !it.lifecycle().has_content()) {
+            return Ok(Vec::new());
+        }
+        match unless_damaged(id, self.kernel.statements_about(id).await)? {
+            Some(about) => Ok(self.intake.declared_names(id, &about).await?.into_iter().collect()),
+            None => Ok(Vec::new()),
+        }
+    }
+
     /// The index holds no name, so one submission is opened for each.
     async fn declared_like(
         &self,
@@ -170,19 +209,7 @@ impl LegalService {
                 candidates.retain(|id| !same.contains(id));
             }
             let Some(id) = candidates.pop() else { break };
-            if self
-                .kernel
-                .ledger
-                .submission(id)
-                .await?
-                .is_none_or(|it| !it.lifecycle().has_content())
-            {
-                continue;
-            }
-            let Some(about) = unless_damaged(id, self.kernel.statements_about(id).await)? else {
-                continue;
-            };
-            for declared in self.intake.declared_names(id, &about).await? {
+            for declared in self.names_declared_in(id).await? {
                 let other = OrganizationName::parse(&declared);
                 let has_core = share_core(core, &name_words(&declared));
                 // Its other names, such as a common employer, say nothing about the remaining candidates.

@@ -6,6 +6,7 @@ use super::*;
 use crate::sqlite::pool::{self, PoolRole};
 
 const FILES: &str = include_str!("../../../migrations/sqlite/ledger/0002_files.sql");
+const DELETIONS: &str = include_str!("../../../migrations/sqlite/ledger/0052_file_deletions.sql");
 const SUBJECT: Uuid = Uuid::from_u128(1);
 
 /// Tables of their own in `path`.
@@ -14,6 +15,7 @@ async fn open(path: &std::path::Path) -> SqlFiles {
     let tables = sqlx::query("SELECT 1 FROM sqlite_schema WHERE name = 'files'");
     if tables.fetch_optional(&writer).await.unwrap().is_none() {
         sqlx::raw_sql(FILES.into_sql_str()).execute(&writer).await.unwrap();
+        sqlx::raw_sql(DELETIONS.into_sql_str()).execute(&writer).await.unwrap();
     }
     let readers = pool::open(path, PoolRole::Readers { connections: 2 }).await.unwrap();
     SqlFiles::new(writer, readers)

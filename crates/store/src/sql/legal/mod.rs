@@ -2,6 +2,7 @@
 
 pub(super) mod coverage;
 pub(super) mod custodians;
+mod deliveries;
 mod duplicates;
 pub(super) mod effects;
 mod erasures;
@@ -174,6 +175,27 @@ impl SqlLedger {
         const SQL: &str = "SELECT submission, files FROM case_submissions
              WHERE case_id = ?1 AND submission > ?2 ORDER BY submission LIMIT ?3";
         self.concerned_by(SQL.into(), case, after, limit).await
+    }
+
+    /// The active and released holds on the submissions whose ID meets a condition, in which `?1` is `id`.
+    async fn holds_ever_on(&self, condition: &str, id: Uuid) -> Result<Vec<Uuid>, StoreError> {
+        let same_holder = facts::keys_of_holder("owner");
+        let spans = facts::spans("submissions.program");
+        let reaches = facts::reaches("submissions.program");
+        let sql = format!(
+            "SELECT hold FROM held_submissions WHERE submission {condition}
+             UNION SELECT holds.id FROM release_members JOIN holds
+                 ON of_release = release_members.release WHERE submission {condition}
+             UNION SELECT holds.id FROM submissions JOIN holds
+                 ON scope = 'program' AND {spans}
+                 WHERE submissions.id {condition}
+             UNION SELECT holds.id FROM submissions JOIN holds
+                 ON scope = 'contractor' AND contractor IN {same_holder} AND {reaches}
+                 WHERE submissions.id {condition}"
+        );
+        let query = db::query_scalar(sqlx::AssertSqlSafe(sql)).bind(id.as_bytes().to_vec());
+        let rows: Vec<Vec<u8>> = query.fetch_all(&self.readers).await?;
+        rows.iter().map(|row| Uuid::from_slice(row).map_err(|_| corrupt("matter", 0))).collect()
     }
 
     async fn list_left(
@@ -378,28 +400,12 @@ impl Legal for SqlLedger {
     }
 
     fn holds_about(&self, submission: Uuid) -> BoxFuture<'_, Result<Vec<Uuid>, StoreError>> {
-        async move {
-            let same_holder = facts::keys_of_holder("owner");
-            let spans = facts::spans("submissions.program");
-            let reaches = facts::reaches("submissions.program");
-            let sql = format!(
-                "SELECT hold FROM held_submissions WHERE submission = ?1
-                 UNION SELECT holds.id FROM release_members JOIN holds
-                     ON of_release = release_members.release WHERE submission = ?1
-                 UNION SELECT holds.id FROM submissions JOIN holds
-                     ON scope = 'program' AND {spans}
-                     WHERE submissions.id = ?1
-                 UNION SELECT holds.id FROM submissions JOIN holds
-                     ON scope = 'contractor' AND contractor IN {same_holder} AND {reaches}
-                     WHERE submissions.id = ?1"
-            );
-            let query = db::query_scalar(sqlx::AssertSqlSafe(sql));
-            let rows: Vec<Vec<u8>> =
-                query.bind(submission.as_bytes().to_vec()).fetch_all(&self.readers).await?;
-            let id = |row: &Vec<u8>| Uuid::from_slice(row).map_err(|_| corrupt("matter", 0));
-            rows.iter().map(id).collect()
-        }
-        .boxed()
+        self.holds_ever_on("= ?1", submission).boxed()
+    }
+
+    fn holds_about_case(&self, case: Uuid) -> BoxFuture<'_, Result<Vec<Uuid>, StoreError>> {
+        self.holds_ever_on("IN (SELECT submission FROM case_submissions WHERE case_id = ?1)", case)
+            .boxed()
     }
 
     fn left_in(

@@ -1,5 +1,7 @@
 //! Claims on content, and the releases that a case spares.
 
+use std::collections::BTreeMap;
+
 use attestry_proof::{hash::Hash, size::LeafIndex};
 use futures_util::FutureExt as _;
 use uuid::Uuid;
@@ -9,7 +11,7 @@ use crate::{
     confidential::Answer,
     db,
     ledger::StoreError,
-    legal::scope::{Claim, OWN_GROUNDS, Scope},
+    legal::scope::{Claim, Delivery, DeliveryPage, OWN_GROUNDS, Referral, Scope},
     sql::{
         append::{placeholders, row_groups},
         ledger::SqlLedger,
@@ -31,6 +33,17 @@ const SPARE: &str = "INSERT INTO spared_releases (case_id, submission, release)
     SELECT ?1, ?3, ?4 WHERE NOT EXISTS (SELECT 1 FROM cases WHERE id = ?1 AND concerned IS DISTINCT FROM ?2)
     ON CONFLICT DO NOTHING";
 
+/// An alert about a referral is noted under the ID of the copy.
+const REFERRALS: &str = "SELECT DISTINCT copied.id, copied.program,
+        (SELECT count(*) FROM notice_alerts WHERE notice_alerts.case_id = copied.id)
+    FROM flagged_files CROSS JOIN submissions AS copied ON copied.id = flagged_files.submission
+    CROSS JOIN submissions AS original ON original.id = flagged_files.other
+    WHERE original.program <> copied.program AND flag IN ('disputed-content', 'erased-content')
+        AND EXISTS (SELECT 1 FROM case_spans CROSS JOIN cases ON cases.id = case_spans.case_id
+            WHERE case_spans.submission = original.id AND ground NOT IN (?1, ?2, ?3, ?4))
+        AND NOT EXISTS (SELECT 1 FROM case_spans CROSS JOIN cases ON cases.id = case_spans.case_id
+            WHERE case_spans.submission = copied.id AND ground NOT IN (?1, ?2, ?3, ?4))";
+
 fn digest(bytes: &[u8]) -> Result<Hash, StoreError> {
     Hash::from_slice(bytes).ok_or_else(|| corrupt("digest", 0))
 }
@@ -50,6 +63,50 @@ impl Scope for SqlLedger {
             let query =
                 OWN_GROUNDS.into_iter().fold(db::query_as(CLAIMS), |query, it| query.bind(it));
             query.fetch_all(&self.readers).await?.into_iter().map(claim).collect()
+        }
+        .boxed()
+    }
+
+    fn record_delivery<'a>(&'a self, page: &'a DeliveryPage) -> Answer<'a, ()> {
+        super::deliveries::record(self, page).boxed()
+    }
+
+    fn deliveries(&self, release: Uuid) -> Answer<'_, BTreeMap<LeafIndex, Delivery>> {
+        super::deliveries::of_release(self, release).boxed()
+    }
+
+    fn referrals(&self) -> Answer<'_, Vec<Referral>> {
+        let referral = |(copy, program, alerts): (Vec<u8>, String, i64)| {
+            Ok(Referral { copy: submission_of(&copy)?, program, is_announced: alerts > 0 })
+        };
+        async move {
+            let query =
+                OWN_GROUNDS.into_iter().fold(db::query_as(REFERRALS), |query, it| query.bind(it));
+            query.fetch_all(&self.readers).await?.into_iter().map(referral).collect()
+        }
+        .boxed()
+    }
+
+    fn set_unanswered(&self, case: Uuid, is_unanswered: bool) -> Answer<'_, ()> {
+        let sql = if is_unanswered {
+            "INSERT INTO unanswered_cases (case_id) VALUES (?) ON CONFLICT DO NOTHING"
+        } else {
+            "DELETE FROM unanswered_cases WHERE case_id = ?"
+        };
+        async move {
+            db::query(sql).bind(&case.as_bytes()[..]).execute(&self.writer).await?;
+            Ok(())
+        }
+        .boxed()
+    }
+
+    fn closed_unanswered(&self) -> Answer<'_, Vec<Uuid>> {
+        const SQL: &str =
+            "SELECT case_id FROM unanswered_cases CROSS JOIN cases ON cases.id = case_id
+            WHERE cases.state = 'closed'";
+        async move {
+            let rows: Vec<Vec<u8>> = db::query_scalar(SQL).fetch_all(&self.readers).await?;
+            rows.iter().map(|id| submission_of(id)).collect()
         }
         .boxed()
     }

@@ -161,6 +161,26 @@ impl Outbox for SqlLedger {
         .boxed()
     }
 
+    fn about_on<'a>(
+        &'a self,
+        about: Uuid,
+        occasions: &'a [&'a str],
+    ) -> BoxFuture<'a, Result<Vec<MessageRecord>, StoreError>> {
+        async move {
+            if occasions.is_empty() {
+                return Ok(Vec::new());
+            }
+            let sql = format!(
+                "SELECT {COLUMNS} FROM outbox WHERE about = ? AND occasion IN {} ORDER BY step_index, id",
+                crate::sql::append::placeholders(occasions.len(), 1)
+            );
+            let query = db::query(sqlx::AssertSqlSafe(sql)).bind(about.as_bytes().to_vec());
+            let query = occasions.iter().fold(query, |query, it| query.bind((*it).to_owned()));
+            query.fetch_all(&self.readers).await?.iter().map(message_of).collect()
+        }
+        .boxed()
+    }
+
     fn about(
         &self,
         about: Uuid,

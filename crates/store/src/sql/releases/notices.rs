@@ -110,7 +110,9 @@ impl Notices for SqlLedger {
 
     fn alerts(&self) -> BoxFuture<'_, Result<Vec<Alert>, StoreError>> {
         const SQL: &str = "SELECT case_id, key, occasion FROM cases INDEXED BY cases_by_state
-            CROSS JOIN notice_alerts ON case_id = cases.id WHERE cases.state <> 'closed' AND cases.state > ''";
+            CROSS JOIN notice_alerts ON case_id = cases.id WHERE cases.state <> 'closed' AND cases.state > ''
+            UNION SELECT notice_alerts.case_id, key, occasion FROM unanswered_cases
+            CROSS JOIN notice_alerts ON notice_alerts.case_id = unanswered_cases.case_id";
         async move {
             let rows: Vec<(Vec<u8>, Vec<u8>, String)> =
                 db::query_as(SQL).fetch_all(&self.readers).await?;

@@ -59,7 +59,7 @@ function beginningsOf(name, forms) {
  * @returns {string[]} The keys of the organizations that the answer may mean.
  */
 export function declaredKeys(answer, forms) {
-  const spaced = ` ${answer.replace(/[;()]/gu, " ; ")} `.replace(/\s+/gu, " ");
+  const spaced = ` ${answer.replace(/[;:()：（）]/gu, " ; ")} `.replace(/\s+/gu, " ");
   const divided = forms.separators.reduce((text, separator) => text.replaceAll(` ${separator} `, " ; "), spaced.toLowerCase());
   const parts = `${spaced};${divided}`.split(";");
   const beginnings = parts.flatMap((part) => [part, ...part.split(",")]).flatMap((piece) => beginningsOf(piece, forms));

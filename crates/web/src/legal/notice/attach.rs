@@ -44,7 +44,7 @@ async fn attach(
         Ok(()) => Ok(Redirect::to(&format!("/notices/{secret}#said")).into_response()),
         Err(problem) => {
             let (nothing, trouble) = (Typed::default(), Some(problem.clone()));
-            let page = page(&f, &secret, case, &nothing, trouble);
+            let page = page(&app, &f, &secret, case, &nothing, trouble).await?;
             Ok(f.show_as(problem.status(), Kept::No, &page))
         }
     }

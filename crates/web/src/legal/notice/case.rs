@@ -124,7 +124,8 @@ pub(crate) async fn follow(
     let nothing = Typed::default();
     let removed = app.service.legal.removed_by_link(&secret).await?;
     let has_erased = app.service.legal.certifies_erasure_by_link(&secret).await?;
-    let page = CasePage { removed, has_erased, ..page(&f, &secret, case, &nothing, None) };
+    let page = page(&app, &f, &secret, case, &nothing, None).await?;
+    let page = CasePage { removed, has_erased, ..page };
     Ok(f.show_as(StatusCode::OK, Kept::No, &page))
 }
 
@@ -144,7 +145,7 @@ pub(crate) async fn answer(
         Ok(()) => Ok(Redirect::to(&format!("/notices/{secret}#said")).into_response()),
         Err(problem) => {
             let trouble = Some(problem.clone());
-            let page = page(&f, &secret, case, &typed, trouble);
+            let page = page(&app, &f, &secret, case, &typed, trouble).await?;
             Ok(f.show_as(problem.status(), Kept::No, &page))
         }
     }
@@ -169,13 +170,14 @@ async fn say(
     Ok(())
 }
 
-pub(super) fn page<'a>(
+pub(super) async fn page<'a>(
+    app: &AppState,
     f: &'a Frame,
     secret: &'a str,
     case: FollowedCase,
     typed: &'a Typed,
     trouble: Option<Problem>,
-) -> CasePage<'a> {
+) -> Result<CasePage<'a>, Problem> {
     let may = |says| case.may_say.contains(&says);
     let (may_withdraw, may_file) =
         (may(AnswerSays::ObjectionWithdrawn), may(AnswerSays::ActionFiled));
@@ -196,14 +198,18 @@ pub(super) fn page<'a>(
         reason: told.reason,
     });
     let public = case.case;
-    let history = public.history.iter().rev();
-    CasePage {
+    let is_entered = app.service.legal.is_entered(public.id).await?;
+    let history = public.history.iter().enumerate().rev().map(|(position, (state, at))| {
+        let at = if is_entered && position == 0 { f.day(*at) } else { f.time(*at) };
+        (f.word("case", state.as_str()), at)
+    });
+    Ok(CasePage {
         f,
         secret,
         id: public.id.to_string(),
         class: f.word("class", &public.class),
         state: public.state.as_str(),
-        history: history.map(|(state, at)| (f.word("case", state.as_str()), f.time(*at))).collect(),
+        history: history.collect(),
         clocks: case
             .clocks
             .into_iter()
@@ -223,7 +229,7 @@ pub(super) fn page<'a>(
         same_as: case.same_as.map(|id| id.to_string()),
         text: typed.get("text"),
         trouble,
-    }
+    })
 }
 
 /// A field of the notice that can be corrected; none has to be.

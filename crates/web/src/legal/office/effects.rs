@@ -133,6 +133,67 @@ pub(super) async fn holds(
     Ok(payloads)
 }
 
+/// The active holds that were placed for a case on a list of submissions.
+pub(super) async fn own_holds(
+    app: &AppState,
+    key: &KeyRecord,
+    case: Uuid,
+) -> Result<Vec<HoldTold>, Problem> {
+    let is_own = |hold: &Hold| {
+        matches!(hold.scope, HoldScope::Submissions(_))
+            && hold.authority.as_str().contains(&case.to_string())
+    };
+    let mut holds = app.service.legal.holds_in_case(key, case).await?;
+    holds.retain(|hold| hold.said.as_ref().is_some_and(is_own));
+    Ok(holds)
+}
+
+/// The statements that take the submissions which leave a case out of its holds, each with the message that names it. A hold
+/// cannot change, so a narrower one is placed before the old one is released.
+pub(super) async fn narrowing(
+    app: &AppState,
+    key: &KeyRecord,
+    case: &CaseTold,
+    kept: &BTreeSet<Uuid>,
+) -> Result<Vec<(Payload, &'static str)>, Problem> {
+    let dropped = &BTreeSet::from_iter(case.concerned.iter().map(|it| it.submission)) - kept;
+    let mut payloads = Vec::new();
+    for told in own_holds(app, key, case.record.id).await? {
+        let Some(old) = told.said.clone() else { continue };
+        let rest = Vec::from_iter(
+            old.scope.submissions().iter().copied().filter(|id| !dropped.contains(&id.0)),
+        );
+        if rest.len() == old.scope.submissions().len() {
+            continue;
+        }
+        if !rest.is_empty() {
+            let set = if app.service.legal.preserves_only(&told).await? {
+                PRESERVATION_CLAUSES
+            } else {
+                "hold"
+            };
+            let hold = SubmissionId(own_id(random_bytes(&OsEntropy)));
+            let payload = drafted_under(
+                app,
+                key,
+                Hold { hold, scope: HoldScope::Submissions(rest), ..old },
+                set,
+                &[],
+            )?;
+            app.service.registration.would_take(key, &payload).await?;
+            payloads.push((payload, "effect-narrow-title"));
+        }
+        let reason = read(
+            "reason",
+            &format!("Case {} no longer lists all of its submissions.", case.record.id),
+        )?;
+        let release =
+            official(app, key, HoldRelease { hold: SubmissionId(told.record.id), reason }).await?;
+        payloads.push((release, "effect-release-title"));
+    }
+    Ok(payloads)
+}
+
 /// The case's own holds, if nothing else blocks this action and it is an erasure that needs no form.
 pub(super) async fn holds_to_release(
     app: &AppState,

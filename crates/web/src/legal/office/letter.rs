@@ -1,7 +1,10 @@
 //! Opening a case from a letter, and attaching documents to a case. Both lead to the case's page, with what the documents match.
 
 use attestry_api::{
-    legal::matters::{DOCUMENT_BYTES_MAX, DocumentRole, LetterRequest},
+    legal::{
+        case_file::CaseEdit,
+        matters::{DOCUMENT_BYTES_MAX, DocumentRole, LetterRequest},
+    },
     problem::Problem,
 };
 use attestry_http::{App, AppState, session::acts};
@@ -168,7 +171,15 @@ pub(crate) async fn open(
         Ok::<_, Problem>((case, uploads))
     };
     match opened.await {
-        Ok((case, uploads)) => attach_and_show(&app, &f, &caller.key, case, Ok(uploads)).await,
+        Ok((case, uploads)) => {
+            let text = |field| typed.filled(field).map(str::to_owned);
+            let edit = CaseEdit {
+                address: text("address"),
+                deadline: text("deadline"),
+                ..CaseEdit::default()
+            };
+            attach_and_show(&app, &f, &caller.key, case, Ok(uploads), Some(edit)).await
+        }
         Err(problem) if problem.status().is_client_error() => {
             show_board(&app, &f, &caller.key, Which::default(), Some(Refused { typed, problem }))
                 .await
@@ -193,7 +204,7 @@ pub(crate) async fn attach(
     let Some(caller) = acts(&app, &headers, Typed::new(pairs).get("csrf_token")).await? else {
         return Ok(to_sign_in(&f));
     };
-    attach_and_show(&app, &f, &caller.key, case, uploads).await
+    attach_and_show(&app, &f, &caller.key, case, uploads, None).await
 }
 
 async fn attach_and_show(
@@ -202,6 +213,7 @@ async fn attach_and_show(
     key: &KeyRecord,
     case: Uuid,
     uploads: Result<Vec<Upload>, Problem>,
+    edit: Option<CaseEdit>,
 ) -> Result<Response, Problem> {
     let attached = async {
         for Upload { role, name, bytes } in uploads? {
@@ -210,7 +222,7 @@ async fn attach_and_show(
         Ok::<_, Problem>(())
     };
     // The case exists, so every failure is shown on its page.
-    let refused = attached.await.err().map(|problem| Refused {
+    let mut refused = attached.await.err().map(|problem| Refused {
         typed: Typed::new(vec![("documents".to_owned(), "yes".to_owned())]),
         problem,
     });
@@ -219,6 +231,19 @@ async fn attach_and_show(
         match app.service.legal.follow_leads(key, case, &for_case(f)).await {
             Ok(leads) => search.take_leads(leads),
             Err(rejection) => search.trouble = Some(rejection.into()),
+        }
+    }
+    for edit in edit.into_iter().flat_map(|it| {
+        [CaseEdit { deadline: None, ..it.clone() }, CaseEdit { address: None, ..it }]
+    }) {
+        // Apart, so that a mistyped deadline does not cost the address.
+        if (edit.address.is_some() || edit.deadline.is_some())
+            && let Err(error) = app.service.legal.edit_case(key, case, &edit).await
+        {
+            refused.get_or_insert(Refused {
+                typed: Typed::new(vec![("edit".to_owned(), "yes".to_owned())]),
+                problem: error.into(),
+            });
         }
     }
     Box::pin(show_matter(app, f, key, (case, refused), search)).await

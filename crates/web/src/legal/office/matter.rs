@@ -1,4 +1,4 @@
-//! What the page of a case shows of the matter: its submissions, their legal holds and the next step.
+//! The content of a case as its page shows it: its submissions, their legal holds and the next step.
 
 use std::collections::HashMap;
 
@@ -7,7 +7,7 @@ use attestry_http::AppState;
 use attestry_proof::payload::case::CaseState;
 use attestry_service::{
     ServiceError,
-    legal::cases::{CaseAction, CaseTold},
+    legal::cases::{CaseAction, ItemText, Matter},
 };
 use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
@@ -16,15 +16,14 @@ use super::step::Offer;
 use crate::{frame::Frame, intake::submission::status, titles::SubmissionNames};
 
 /// Submissions on one page.
-const PAGE: usize = 50;
+pub(super) const PAGE: usize = 50;
 
-pub(super) struct Matter {
+pub(super) struct Content {
     pub submissions: Vec<Affected>,
     /// How many it has in all, and where the next page begins.
     pub count: usize,
     pub rest: Option<usize>,
-    /// Whether its remedy is a lasting quarantine.
-    pub stays_quarantined: bool,
+
     /// The organizations of its work, each with whether it is excluded.
     pub organizations: Vec<(String, bool)>,
     /// What the notice names by ID, with titles, until the content is identified.
@@ -51,26 +50,34 @@ pub(super) struct Affected {
     pub state: Option<&'static str>,
     /// Whether it is under a hold that its status does not show.
     pub is_also_held: bool,
+    pub text: ItemText,
 }
 
-impl Matter {
+impl Content {
     pub async fn of(
         app: &AppState,
         f: &Frame,
         key: &KeyRecord,
-        (told, actions): (&CaseTold, &[CaseAction]),
+        (matter, actions): (&Matter, &[CaseAction]),
         skip: usize,
     ) -> Result<Self, Problem> {
+        let told = &matter.case;
         let count = told.concerned.len();
         let skip = if skip < count { skip } else { 0 };
         let page = &told.concerned[skip..count.min(skip + PAGE)];
         let ids = page.iter().map(|it| it.submission);
         let ids: Vec<Uuid> = ids.collect();
         let named = app.service.legal.named_in_notice(key, told.record.id).await?;
-        let names = SubmissionNames::load(app, f, &[&ids[..], &named].concat()).await?;
+        let titled = [&ids[..], &named].concat();
+        let others = async {
+            let legal = &app.service.legal;
+            let holds = legal.holds_in_case(key, told.record.id).await?;
+            Ok::<_, Problem>((holds, legal.organizations_in_case(key, told).await?))
+        };
+        let (names, (holds, organizations)) =
+            tokio::try_join!(Box::pin(SubmissionNames::load(app, f, &titled)), Box::pin(others))?;
         let records = app.service.ledger().people().submissions_among(&ids).await;
         let records = records.map_err(ServiceError::from)?;
-        let holds = app.service.legal.holds_in_case(key, told.record.id).await?;
 
         // `SubmissionRecord::held` leaves out holds that only preserve.
         let held =
@@ -90,6 +97,7 @@ impl Matter {
                 id: it.submission,
                 name: names.of(it.submission),
                 files: it.files.as_ref().map(Vec::len),
+                text: matter.file.item(it.submission),
                 state,
                 is_also_held: held.contains_key(&it.submission)
                     && state.is_some_and(|it| it != "held"),
@@ -100,8 +108,10 @@ impl Matter {
             (hold.record.id, matter.unwrap_or_else(|| f.say("hold-title")))
         });
         let state = told.record.state;
-        let needs_search =
-            ids.is_empty() && matches!(state, CaseState::Acknowledged | CaseState::Reopened);
+        let is_about_content = app.service.legal.is_about_content(&told.record);
+        let needs_search = is_about_content
+            && ids.is_empty()
+            && matches!(state, CaseState::Acknowledged | CaseState::Reopened);
         let mut may_release = false;
         for action in actions {
             may_release |=
@@ -119,20 +129,19 @@ impl Matter {
             }
         };
         let offers = |is_next: bool| {
-            let is_usual = |it: &CaseAction| !needs_search && usual(state).contains(&it.step.to);
+            let usual = if is_about_content {
+                usual(state)
+            } else {
+                &[CaseState::Upheld, CaseState::Closed]
+            };
+            let is_usual = |it: &CaseAction| !needs_search && usual.contains(&it.step.to);
             actions.iter().filter(|it| is_usual(it) == is_next).map(offer).collect()
         };
         Ok(Self {
             submissions: submissions.collect(),
             count,
             rest: Some(skip + PAGE).filter(|rest| *rest < count),
-            stays_quarantined: !app
-                .service
-                .legal
-                .lasting_quarantine(&told.record)
-                .await?
-                .is_empty(),
-            organizations: app.service.legal.organizations_in_case(key, told).await?,
+            organizations,
             named: named.iter().map(|id| (*id, names.of(*id))).collect(),
             holds: holds.collect(),
             is_held: !held.is_empty(),

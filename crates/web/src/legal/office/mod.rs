@@ -16,9 +16,11 @@ pub(crate) mod letter;
 pub(crate) mod longer;
 mod matter;
 pub(crate) mod organizations;
+pub(crate) mod reply;
 mod results;
 pub(crate) mod search;
 pub(crate) mod step;
+pub(crate) mod workspace;
 
 use std::{any::Any, collections::BTreeMap, fmt::Display, str::FromStr};
 
@@ -30,15 +32,17 @@ use attestry_api::{
 use attestry_http::{App, AppState, routes::legal::attached::to_be_saved};
 use attestry_proof::{
     hash::Hash,
-    payload::{Official, OfficialBody, Payload, case::AnswerSays, text::Passage, text::ValueError},
+    payload::{
+        Official, OfficialBody, Payload, case::CaseChannel, text::Passage, text::ValueError,
+    },
     size::LeafIndex,
 };
 use attestry_service::{
     ServiceError,
     identity::enroll::OPERATIONS,
-    legal::cases::{Answer, CaseClock, CaseOnBoard, CaseTold, Identity, Notice, StepTold},
+    legal::cases::{CaseClock, CaseOnBoard, MatterSummary},
 };
-use attestry_store::{ledger::KeyRecord, legal::CaseApprovalRecord};
+use attestry_store::ledger::KeyRecord;
 use axum::{
     extract::{Path, Query, State},
     http::StatusCode,
@@ -47,7 +51,7 @@ use axum::{
 use serde::Deserialize;
 use uuid::Uuid;
 
-use self::{copies::Copies, enter::Came, matter::Matter, results::SearchPanel};
+use self::workspace::{show_case, show_matter};
 use crate::{
     frame::{Frame, Kept},
     identity::session::to_sign_in,
@@ -166,11 +170,14 @@ struct BoardPage<'a> {
     /// How many open cases come before the next ones.
     rest: Option<usize>,
     letter: letter::LetterForm,
+    /// The copies of content that is claimed in another program, each with its title.
+    referred: Vec<(Uuid, String)>,
 }
 
 struct Row {
     id: String,
     claimant: Option<String>,
+    owner: Option<String>,
     /// The first submission that it concerns, and whether there are others.
     about: Option<(String, bool)>,
     ground: String,
@@ -281,9 +288,9 @@ async fn show_board(
         _ => None,
     };
     let (mut concerned, mut paused) = (Vec::with_capacity(board.len()), Vec::new());
-    let mut claimants = BTreeMap::new();
+    let mut summaries = Vec::new();
     for case in &mut board {
-        claimants.insert(case.record.id, app.service.legal.claimant_of(key, &case.record).await?);
+        summaries.push(app.service.legal.matter_summary(key, &case.record).await?);
         let names = app.service.legal.paused_deadlines(&case.record).await?;
         case.clocks.retain(|clock| !names.contains(&clock.name));
         paused.extend((!names.is_empty()).then_some(case.record.id));
@@ -294,15 +301,17 @@ async fn show_board(
         }
         concerned.push(first.first().map(|it| (it.submission, first.len() > 1)));
     }
-    let ids: Vec<Uuid> = concerned.iter().flatten().map(|(id, _)| *id).collect();
+    let referred = app.service.legal.referred_copies(key).await?;
+    let ids: Vec<Uuid> =
+        concerned.iter().flatten().map(|(id, _)| *id).chain(referred.iter().copied()).collect();
     let names = SubmissionNames::load(app, f, &ids).await?;
     let titles = Titles::of(app)?;
-    let rows = board.into_iter().zip(concerned).map(|(case, about)| Row {
-        about: about.map(|(id, has_more)| (names.of(id), has_more)),
-        is_paused: paused.contains(&case.record.id),
-        claimant: claimants.remove(&case.record.id).flatten(),
-        ..row(f, &key.program, case, &titles)
-    });
+    let rows =
+        board.into_iter().zip(concerned).zip(summaries).map(|((case, about), summary)| Row {
+            about: about.map(|(id, has_more)| (names.of(id), has_more)),
+            is_paused: paused.contains(&case.record.id),
+            ..row(f, &key.program, case, summary, &titles)
+        });
     let rows = rows.collect();
     let deadlines = app.service.legal.next_deadlines(key).await?;
     let due_by = |at: i64| deadlines.iter().flatten().filter(|due| **due < at).count();
@@ -315,7 +324,12 @@ async fn show_board(
     ];
     let status = refused.as_ref().map_or(StatusCode::OK, |it| it.problem.status());
     let letter = letter::LetterForm::new(app, refused)?;
-    Ok(f.show_as(status, Kept::No, &BoardPage { f, counts, has_all, rows, older, rest, letter }))
+    let referred = referred.into_iter().map(|id| (id, names.of(id))).collect();
+    Ok(f.show_as(
+        status,
+        Kept::No,
+        &BoardPage { f, counts, has_all, rows, older, rest, letter, referred },
+    ))
 }
 
 /// Whether an officer of the program `own` can open the cases of `program` that their board lists.
@@ -323,27 +337,42 @@ fn is_own(program: &str, own: &str) -> bool {
     program == own || program == OPERATIONS
 }
 
-fn row(f: &Frame, program: &str, case: CaseOnBoard, titles: &Titles) -> Row {
+fn row(
+    f: &Frame,
+    program: &str,
+    case: CaseOnBoard,
+    summary: MatterSummary,
+    titles: &Titles,
+) -> Row {
     let CaseOnBoard { record, history, clocks } = case;
     let next = clocks.into_iter().min_by_key(|clock| clock.due);
+    let received = history.first().map_or(0, |(_, at)| *at);
+    let entered_at = (record.channel == CaseChannel::Officer).then_some(received);
     Row {
         id: record.id.to_string(),
         about: None,
-        claimant: None,
+        claimant: summary.claimant,
+        owner: summary.owner,
         is_paused: false,
         ground: titles.ground(&record.ground),
-        state: record.state.as_str(),
-        received: f.time(history.first().map_or(0, |(_, at)| *at)),
-        next: next.map(|clock| clock_of(f, clock)),
+        state: summary.state.as_str(),
+        received: entered_at.map_or_else(|| f.time(received), |at| f.day(at)),
+        next: next.map(|clock| clock_of(f, clock, entered_at)),
         elsewhere: Some(record.program).filter(|it| !is_own(it, program)),
     }
 }
 
-fn clock_of(f: &Frame, clock: CaseClock) -> Clock {
+/// `entered_at` stands for the receipt of a notice of which only the day is known.
+fn clock_of(f: &Frame, clock: CaseClock, entered_at: Option<i64>) -> Clock {
+    let started = clock.started.timestamp();
     Clock {
         name: clock.name,
         title: clock.title,
-        started: f.time(clock.started.timestamp()),
+        started: if entered_at.is_some_and(|at| started <= at) {
+            f.day(started)
+        } else {
+            f.time(started)
+        },
         earliest: clock.due_earliest.map(|at| f.time(at.timestamp())),
         due: f.time(clock.due.timestamp()),
         longest: clock.due_if_extended.map(|at| f.time(at.timestamp())),
@@ -351,77 +380,10 @@ fn clock_of(f: &Frame, clock: CaseClock) -> Clock {
     }
 }
 
-#[derive(Template)]
-#[template(path = "office-case.html")]
-struct CasePage<'a> {
-    f: &'a Frame,
-    id: String,
-    ground: String,
-    state: &'static str,
-    /// The statement that brought the case to where the reader sees it.
-    after: String,
-    matter: Matter,
-    search: SearchPanel,
-    clocks: Vec<Clock>,
-    /// The names of those that a legal hold pauses.
-    paused: Vec<String>,
-    /// Whether whoever objects is written to, or the reader has to tell them.
-    has_address: bool,
-    /// How an objection came that an officer entered.
-    came: Option<Came>,
-    said: Vec<Said>,
-    /// What the form asks for and nobody has said.
-    missing: Vec<String>,
-    /// Those whose contractor cannot be e-mailed.
-    without_address: Vec<Uuid>,
-    other_versions: Vec<(Uuid, attestry_proof::hash::Hash)>,
-    /// Names or keys of contractors, each with the message that says what the case does to their name and address.
-    contractors: Vec<(String, &'static str)>,
-    /// The submissions of the two lists beside the affected ones.
-    names: SubmissionNames,
-    copies: Copies,
-    alike: Vec<String>,
-    claimant: Option<String>,
-    documents: Option<Vec<DocumentInfo>>,
-    exposure: Option<exposure::Exposure>,
-    approvals: usize,
-    has_agreed: bool,
-    /// Whether a restore may have lost its latest steps.
-    may_be_outdated: bool,
-    /// Whether the case erased something.
-    has_erased: bool,
-    /// The decision that the reader can agree to as a second officer.
-    approvable: Option<String>,
-    history: Vec<(&'static str, Time)>,
-    /// What was typed and cannot be noted, and why.
-    typed: Typed,
-    trouble: Option<Problem>,
-}
-
-impl CasePage<'_> {
-    /// What was written in a form that this page does not have any more.
-    fn unsigned(&self) -> Option<&str> {
-        let note = self.typed.filled("note").filter(|_| self.approvable.is_none());
-        self.typed.filled("text").or(note)
-    }
-}
-
 /// A form for a case that was not taken.
 struct Refused {
     typed: Typed,
     problem: Problem,
-}
-
-/// What somebody wrote in a case.
-struct Said {
-    /// Message that says what it is.
-    what: &'static str,
-    at: Time,
-    /// What is written in the fields of a form.
-    fields: Vec<(String, String)>,
-    /// What is written without a form.
-    text: String,
-    files: Vec<String>,
 }
 
 /// `GET /cases/{id}/files/{sha256}`: a file that whoever objects attached, to be saved.
@@ -435,178 +397,4 @@ pub(crate) async fn attached(
         Hash::from_hex(&sha256).ok_or_else(|| Problem::not_found("there is no such file"))?;
     let key = &member.caller.key;
     Ok(to_be_saved(app.service.legal.attached_file(key, matter_id(&id)?, sha256).await?))
-}
-
-/// `GET /cases/{id}`. The query may bring a selection of search results.
-pub(crate) async fn case(
-    State(app): App,
-    f: Frame,
-    Path(id): Path<String>,
-    Query(pairs): Query<Vec<(String, String)>>,
-) -> Result<Response, Problem> {
-    let id = matter_id(&id)?;
-    let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
-    let search = SearchPanel::new(&f, Typed::new(pairs), Some(id));
-    Box::pin(show_matter(&app, &f, &member.caller.key, (id, None), search)).await
-}
-
-async fn show_case(
-    app: &AppState,
-    f: &Frame,
-    key: &KeyRecord,
-    (id, refused): (Uuid, Option<Refused>),
-) -> Result<Response, Problem> {
-    let search = SearchPanel::new(f, Typed::default(), Some(id));
-    Box::pin(show_matter(app, f, key, (id, refused), search)).await
-}
-
-async fn show_matter(
-    app: &AppState,
-    f: &Frame,
-    key: &KeyRecord,
-    (id, refused): (Uuid, Option<Refused>),
-    mut search: SearchPanel,
-) -> Result<Response, Problem> {
-    let told = app.service.legal.case(key, id).await?;
-    let actions = app.service.legal.case_actions(key, id).await?;
-    let officers = app.service.legal.told_in_case(key, id).await?;
-    let contractors = app.service.legal.contractors_in(&told.record).await?;
-    let ids: Vec<Uuid> = told.concerned.iter().map(|it| it.submission).collect();
-    search.load(app, f, key).await?;
-    search.offer(f, &actions, &ids);
-    let notice =
-        told.notice.as_ref().and_then(|bytes| serde_json::from_slice::<Notice>(bytes).ok());
-    search.proposed = notice.and_then(|mut it| it.fields.remove("employer"));
-    let titles = Titles::of(app)?;
-    let history = told.history.iter().rev();
-    let own = key.key.thumbprint();
-    let is_about_it = |it: &&CaseApprovalRecord| it.approves == told.record.step_leaf;
-    let (mine, others): (Vec<&CaseApprovalRecord>, Vec<&CaseApprovalRecord>) =
-        told.approvals.iter().filter(is_about_it).partition(|it| it.officer == own);
-    let trouble = refused.as_ref().map(|refused| refused.problem.clone());
-    let status =
-        trouble.as_ref().or(search.trouble.as_ref()).map_or(StatusCode::OK, Problem::status);
-    let holders =
-        app.service.identity.holders(key, contractors.iter().map(|it| it.key).collect()).await?;
-    let documents = documents_of(app, key, id).await?;
-    let shows_exposure = documents.is_some() && (1..=exposure::UNASKED_MAX).contains(&ids.len());
-    let mut page = CasePage {
-        names: SubmissionNames::default(),
-        f,
-        id: id.to_string(),
-        ground: titles.ground(&told.record.ground),
-        state: told.record.state.as_str(),
-        after: told.record.step_leaf.to_hex(),
-        history: history.map(|(state, at)| (state.as_str(), f.time(*at))).collect(),
-        has_address: enter::has_address(&told),
-        has_erased: app.service.legal.certifies_erasure(&told.record).await?,
-        may_be_outdated: app.service.legal.precedes_loss(told.record.step),
-        came: Came::of(app, key, &told).await?,
-        said: said(f, &told, officers, &titles),
-        // A letter answers the form in its own words.
-        missing: if documents.as_deref().is_some_and(has_letter) {
-            Vec::new()
-        } else {
-            enter::missing(app, &told, &titles)?
-        },
-        copies: Copies::of(app, f, key, &told).await?,
-        typed: refused.map_or_else(Typed::default, |refused| refused.typed),
-        trouble,
-        other_versions: app.service.intake.other_versions(&told.concerned).await?,
-        without_address: app.service.legal.without_address(&told.concerned).await?,
-        contractors: contractors
-            .iter()
-            .map(|it| {
-                (
-                    holders.get(&it.key).map_or_else(|| it.key.to_string(), |it| it.name.clone()),
-                    message_of(it.identity),
-                )
-            })
-            .collect(),
-        alike: told.alike.iter().map(|alike| alike.case.to_string()).collect(),
-        claimant: app.service.legal.claimant_of(key, &told.record).await?,
-        documents,
-        exposure: if shows_exposure {
-            Some(Box::pin(exposure::Exposure::of(app, f, key, id)).await?)
-        } else {
-            None
-        },
-        approvals: others.len(),
-        has_agreed: !mine.is_empty(),
-        approvable: if mine.is_empty() { step::approvable(app, key, &told).await? } else { None },
-        matter: Matter::of(
-            app,
-            f,
-            key,
-            (&told, &actions),
-            search.typed.get("skip").parse().unwrap_or(0),
-        )
-        .await?,
-        search,
-        paused: app.service.legal.paused_deadlines(&told.record).await?,
-        clocks: told
-            .clocks
-            .into_iter()
-            .filter(|clock| clock.met.is_none())
-            .map(|clock| clock_of(f, clock))
-            .collect(),
-    };
-    let mut listed = page.without_address.clone();
-    listed.extend(page.other_versions.iter().map(|(id, _)| *id));
-
-    page.names = SubmissionNames::load(app, f, &listed).await?;
-    Ok(f.show_as(status, Kept::No, &page))
-}
-
-const fn message_of(identity: Identity) -> &'static str {
-    match identity {
-        Identity::Erased => "contractor-erased-with-case",
-        Identity::Needed => "contractor-still-needed",
-        Identity::Kept => "contractor-kept",
-    }
-}
-
-/// Everything that was written for others, the newest first.
-fn said(f: &Frame, told: &CaseTold, officers: Vec<StepTold>, titles: &Titles) -> Vec<Said> {
-    let ground = &told.record.ground;
-    let received = told.history.first().map_or(0, |(_, at)| *at);
-    let mut all: Vec<(i64, Said)> = Vec::new();
-    if let Some(bytes) = &told.notice {
-        let (fields, text, files) = match serde_json::from_slice::<Notice>(bytes) {
-            Ok(notice) => (titles.fields(ground, notice.fields), String::new(), notice.files),
-            // An officer entered what came by letter.
-            Err(_) => (Vec::new(), String::from_utf8_lossy(bytes).into_owned(), Vec::new()),
-        };
-        let at = f.time(received);
-        all.push((received, Said { what: "office-notice", at, fields, text, files }));
-    }
-    for (record, bytes) in &told.answers {
-        let Ok(answer) = serde_json::from_slice::<Answer>(bytes) else { continue };
-        let fields = titles.fields(ground, answer.fields);
-        let (text, files, at) = (answer.text, answer.files, f.time(record.at));
-        let what = match record.says {
-            AnswerSays::Answer => "office-answer",
-            AnswerSays::ObjectionWithdrawn => "office-withdrawn",
-            AnswerSays::ActionFiled => "office-filed",
-            AnswerSays::FileSent => continue,
-        };
-        all.push((record.at, Said { what, at, fields, text, files }));
-    }
-    for counter in &told.counter_notices {
-        let fields = counter.in_words.clone();
-        let files = counter.evidence.iter().map(|digest| digest.to_hex()).collect();
-        let at = f.time(counter.record.at);
-        let text = String::new();
-        all.push((counter.record.at, Said { what: "office-counter", at, fields, text, files }));
-    }
-    for longer in &told.extensions {
-        let (what, at, text) = ("office-longer", f.time(longer.at), longer.reason.clone());
-        all.push((longer.at, Said { what, at, fields: Vec::new(), text, files: Vec::new() }));
-    }
-    for step in officers {
-        let (what, at, text) = ("office-officer", f.time(step.at), step.statement);
-        all.push((step.at, Said { what, at, fields: Vec::new(), text, files: Vec::new() }));
-    }
-    all.sort_by_key(|(at, _)| std::cmp::Reverse(*at));
-    all.into_iter().map(|(_, said)| said).collect()
 }

@@ -3,7 +3,7 @@
 use askama::Template;
 use attestry_api::{
     legal::organizations::{
-        OrganizationChange, OrganizationEdit, OrganizationInfo, OrganizationsChanged,
+        NameQuestions, OrganizationChange, OrganizationEdit, OrganizationInfo, OrganizationsChanged,
     },
     problem::Problem,
 };
@@ -17,7 +17,7 @@ use attestry_service::kernel::{
 use axum::{
     extract::{Request, State},
     http::{HeaderMap, StatusCode},
-    response::Response,
+    response::{IntoResponse as _, Redirect, Response},
 };
 
 use super::example::receive;
@@ -50,6 +50,7 @@ struct OrganizationsPage<'a> {
     trouble: Option<Problem>,
     changed: Option<OrganizationsChanged>,
     titles: SubmissionNames,
+    questions: NameQuestions,
 }
 
 impl OrganizationsPage<'_> {
@@ -76,6 +77,27 @@ fn names_of(organization: &OrganizationInfo) -> Vec<(&'static str, &'static str,
         .collect()
 }
 
+/// The questions that an exclusion from a case's page raises.
+#[derive(Template)]
+#[template(path = "case-questions.html")]
+struct QuestionsPage<'a> {
+    f: &'a Frame,
+    case: uuid::Uuid,
+    name: &'a str,
+    questions: NameQuestions,
+}
+
+impl QuestionsPage<'_> {
+    fn action(&self) -> String {
+        format!("/cases/{}/exclusion", self.case)
+    }
+}
+
+/// The name that a form's question is about, if this is the answer.
+fn answer(typed: &Typed, to: &str) -> Vec<String> {
+    Vec::from_iter(typed.is("to", to).then(|| typed.get("other").to_owned()))
+}
+
 /// `GET /organizations`.
 pub(crate) async fn list(State(app): App, f: Frame) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
@@ -90,7 +112,7 @@ pub(crate) async fn change(
 ) -> Result<Response, Problem> {
     let Some(member) = f.member() else { return Ok(to_sign_in(&f)) };
     let (edit, excluded) = match typed.get("to") {
-        "add" => (OrganizationEdit::Add, None),
+        "add" | "same" | "unrelated" => (OrganizationEdit::Add, None),
         "exclude" => (OrganizationEdit::Add, Some(true)),
         "allow" => (OrganizationEdit::Add, Some(false)),
         "replace" => (OrganizationEdit::Replace, None),
@@ -99,11 +121,14 @@ pub(crate) async fn change(
     };
     let [aliases, former_names, subsidiaries] =
         NAME_FIELDS.map(|(field, _)| typed.get(field).lines().map(str::to_owned).collect());
+
     let change = OrganizationChange {
         name: typed.get("name").to_owned(),
         aliases,
         former_names,
         subsidiaries,
+        same: answer(&typed, "same"),
+        unrelated: answer(&typed, "unrelated"),
         excluded,
         edit,
     };
@@ -140,12 +165,17 @@ async fn apply(
     caller: &Caller,
     changes: Vec<OrganizationChange>,
 ) -> Result<Option<OrganizationsChanged>, Problem> {
-    let stated = Stated {
+    Ok(Some(
+        app.service.legal.change_organizations(&caller.key, changes, &purpose_of(caller)).await?,
+    ))
+}
+
+fn purpose_of(caller: &Caller) -> Stated {
+    Stated {
         purpose: Some(AccessPurpose::Legal),
         note: None,
         session: session_method(caller.session.as_ref()),
-    };
-    Ok(Some(app.service.legal.change_organizations(&caller.key, changes, &stated).await?))
+    }
 }
 
 async fn show(
@@ -167,6 +197,13 @@ async fn show(
         outcome.map_or_else(|problem| (None, Some(problem)), |changed| (changed, None));
     let ids = Vec::from_iter(changed.iter().flat_map(|it| &it.matches).map(|it| it.submission));
     let titles = SubmissionNames::load(app, f, &ids).await?;
+    let is_listed = |name: &str| listed.iter().any(|it| it.name == name);
+    let questions = match changed.as_ref().filter(|it| !it.open.questions.is_empty()) {
+        Some(changed) => changed.open.clone(),
+        None => {
+            app.service.legal.name_questions(&caller.key, &is_listed, &purpose_of(caller)).await?
+        }
+    };
     let typed = if changed.is_some() { Typed::default() } else { typed };
     let status = trouble.as_ref().map_or(StatusCode::OK, Problem::status);
     let page = OrganizationsPage {
@@ -178,6 +215,7 @@ async fn show(
         trouble,
         changed,
         titles,
+        questions,
     };
     Ok(f.show_as(status, Kept::No, &page))
 }
@@ -188,14 +226,20 @@ pub(crate) async fn exclude_in_case(
     f: Frame,
     axum::extract::Path(id): axum::extract::Path<String>,
     Act { key, typed }: Act,
-) -> Result<axum::response::Redirect, Problem> {
+) -> Result<Response, Problem> {
     let case = super::matter_id(&id)?;
     app.service.legal.case_documents(&key, case).await?;
     let change = OrganizationChange {
         name: typed.get("name").to_owned(),
-        excluded: Some(true),
+        excluded: typed.filled("to").is_none().then_some(true),
+        same: answer(&typed, "same"),
+        unrelated: answer(&typed, "unrelated"),
         ..OrganizationChange::default()
     };
-    app.service.legal.change_organizations(&key, vec![change], &super::for_case(&f)).await?;
-    Ok(axum::response::Redirect::to(&format!("/cases/{case}")))
+    let changed =
+        app.service.legal.change_organizations(&key, vec![change], &super::for_case(&f)).await?;
+    if changed.open.questions.is_empty() {
+        return Ok(Redirect::to(&format!("/cases/{case}")).into_response());
+    }
+    Ok(f.show(&QuestionsPage { f: &f, case, name: typed.get("name"), questions: changed.open }))
 }

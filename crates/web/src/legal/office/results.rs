@@ -1,6 +1,11 @@
 //! The search forms, results and selection that the search page and the page of a case share.
 
-use attestry_api::{legal::matters::Lead, problem::Problem};
+use std::collections::BTreeMap;
+
+use attestry_api::{
+    legal::matters::{Lead, MatchDetails},
+    problem::Problem,
+};
 use attestry_http::AppState;
 use attestry_lifecycle::Status;
 use attestry_proof::payload::case::CaseState;
@@ -9,7 +14,7 @@ use attestry_service::{
     identity::enroll::OPERATIONS,
     kernel::authorize::Action,
     legal::{
-        cases::{CaseAction, Leads},
+        cases::{CaseAction, CaseFile, Leads, Matter},
         inventory::ItemKind,
         search::{ContentSearched, Found, FoundItem, FoundItems, ReaderFailure, Snippet},
     },
@@ -46,6 +51,9 @@ pub(super) struct SearchPanel {
     pub lacks_selection: bool,
     pub trouble: Option<Problem>,
     names: SubmissionNames,
+    /// In a case: the details of the results, and the officers' notes unless the reader is a party.
+    pub details: BTreeMap<Uuid, MatchDetails>,
+    pub file: Option<CaseFile>,
 }
 
 /// What a search came to, besides its rows.
@@ -112,6 +120,8 @@ impl SearchPanel {
             lacks_selection: false,
             trouble: None,
             names: SubmissionNames::default(),
+            details: BTreeMap::new(),
+            file: None,
         }
     }
 
@@ -201,11 +211,28 @@ impl SearchPanel {
         Ok(())
     }
 
-    /// Marks what a case concerns already, and offers its steps.
-    pub fn offer(&mut self, f: &Frame, actions: &[CaseAction], concerned: &[Uuid]) {
+    /// Adds what a case knows of the results, and offers its steps.
+    pub async fn add_matter(
+        &mut self,
+        app: &AppState,
+        f: &Frame,
+        key: &KeyRecord,
+        matter: &Matter,
+        actions: &[CaseAction],
+    ) -> Result<(), Problem> {
         for row in &mut self.rows {
-            row.is_in_case = concerned.contains(&row.id);
+            row.is_in_case = matter.lists(row.id);
         }
+        // Earlier selections come first, and no search has just logged them.
+        let count = self.found.as_ref().map_or(0, |it| it.count);
+        let found = Vec::from_iter(self.rows[self.rows.len() - count..].iter().map(|row| row.id));
+        self.details = app
+            .service
+            .legal
+            .match_details(key, matter.case.record.id, &found, &super::for_case(f))
+            .await?;
+        self.file = (!matter.is_party).then(|| matter.file.clone());
+        self.proposed.clone_from(&matter.organization);
         let steps = actions.iter().filter(|it| names_concerned(it)).map(|it| it.step.to);
         let button = |to: CaseState| match to {
             CaseState::Triaged => Some((to.as_str(), f.say("search-add"))),
@@ -214,6 +241,15 @@ impl SearchPanel {
             _ => Some((to.as_str(), f.word("step-to", to))),
         };
         self.steps = steps.filter_map(button).collect();
+        Ok(())
+    }
+
+    /// The note on a result as it is saved, and as the form shows it.
+    pub fn note(&self, id: &Uuid) -> Option<(String, String)> {
+        let saved = self.file.as_ref()?.item(*id).note;
+        let refused =
+            self.typed.all(&format!("note-{id}")).next().filter(|_| self.trouble.is_some());
+        Some((saved.clone(), refused.map_or(saved, str::to_owned)))
     }
 
     pub fn name(&self, id: &Uuid) -> String {

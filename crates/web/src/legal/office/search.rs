@@ -3,7 +3,10 @@
 
 use askama::Template;
 use attestry_api::{
-    legal::searches::{ContentSearchRequest, SearchRequest},
+    legal::{
+        case_file::CaseEdit,
+        searches::{ContentSearchRequest, SearchRequest},
+    },
     problem::Problem,
 };
 use attestry_http::{App, AppState, auth::Caller, purpose::session_method, session::acts};
@@ -108,11 +111,29 @@ pub(crate) async fn find(
         }
     }
     let mut panel = SearchPanel::new(&f, Typed::new(pairs), case);
-    if let Some(to) = panel.typed.filled("to") {
+    if let Some(case) = case {
+        let edit = CaseEdit { items: super::reply::items_in(&panel.typed), ..CaseEdit::default() };
+        if !edit.items.is_empty() {
+            panel.trouble = app
+                .service
+                .legal
+                .edit_case(&caller.key, case, &edit)
+                .await
+                .err()
+                .map(Problem::from);
+        }
+    }
+    if let Some(to) = panel.typed.filled("to").filter(|_| panel.trouble.is_none()) {
         if !panel.ticked.is_empty() || to == "hold-search" {
             return act(&app, &caller, &panel, to).await;
         }
         panel.lacks_selection = true;
+    }
+    if let Some(case) = case.filter(|_| panel.typed.is("leads", "yes")) {
+        panel.take_leads(
+            app.service.legal.follow_leads(&caller.key, case, &super::for_case(&f)).await?,
+        );
+        return show(&app, &f, &caller.key, panel).await;
     }
     // An ID needs no search.
     if let Some(id) = panel.typed.filled("words").and_then(|words| words.parse::<Uuid>().ok()) {

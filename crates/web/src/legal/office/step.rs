@@ -120,6 +120,8 @@ struct StepPage<'a> {
     quarantines: bool,
     /// Whether a legal hold is selected, if one is offered.
     hold: Option<bool>,
+    /// Whether narrowing the case's hold is selected, if that is offered.
+    narrow: Option<bool>,
     /// The attachments, each with whether it is selected as evidence.
     documents: Vec<(DocumentInfo, bool)>,
     /// Whether digests of evidence are needed; they can always be named.
@@ -185,6 +187,8 @@ impl Asked {
         let offers_hold = names_concerned(&self.action)
             && self.action.step.to != CaseState::Propagating
             && !effects::unpreserved(app, key, record.id, choice.submissions()).await?.is_empty();
+        let offers_narrowing = names_concerned(&self.action)
+            && !effects::own_holds(app, key, record.id).await?.is_empty();
         // A letter about a claim that can be contested usually starts a duty to preserve.
         let is_dispute = has_letter(&documents)
             && app.service.waiting_period(&self.told, CaseState::Upheld, None).is_some();
@@ -210,6 +214,7 @@ impl Asked {
             quarantines: effects::quarantines(app, &self.told, &self.action, &choice.submissions())
                 .await?,
             hold: offers_hold.then_some(wants_hold),
+            narrow: offers_narrowing.then(|| typed.is("narrow", "yes")),
             documents: documents
                 .into_iter()
                 .map(|it| (it.clone(), typed.all("document").any(|chosen| chosen == it.sha256)))
@@ -348,10 +353,22 @@ impl Asked {
             to,
             typed.get("arrived").parse().ok(),
         ));
-        let names = Vec::from_iter(
-            payloads.iter().map(|_| f.say(title)).chain(self.steps().map(|step| name_of(f, step))),
-        );
+        if matches!(to, CaseState::Upheld | CaseState::PartlyUpheld | CaseState::Remediating) {
+            let copies = app.service.legal.unlisted_copies(case).await?.len();
+            sentences
+                .extend((copies > 0).then(|| f.with("effect-unlisted-copies", "count", copies)));
+        }
         let follows_release = is_release && !payloads.is_empty();
+        let mut names = vec![f.say(title); payloads.len()];
+        if typed.is("narrow", "yes") {
+            let narrowing = effects::narrowing(app, key, case, &choice.submissions()).await?;
+            sentences.extend(narrowing.first().map(|_| f.say("effect-narrows")));
+            for (payload, name) in narrowing {
+                payloads.push(payload);
+                names.push(f.say(name));
+            }
+        }
+        names.extend(self.steps().map(|step| name_of(f, step)));
         payloads.extend(self.statements(app, key, typed, list, follows_release).await?);
         let place = format!("/cases/{}", case.record.id);
         sign::ask_in_sequence(

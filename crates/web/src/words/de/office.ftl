@@ -12,7 +12,6 @@ office-look-hint = Finden Sie die Einreichungen, um die es geht. Fügen Sie sie 
 office-not-found = Bisher sind keine Inhalte benannt.
 office-no-holds = Zu diesem Fall besteht kein aktiver Legal Hold.
 office-hold-affected = Betroffene Inhalte unter Legal Hold stellen
-office-officer = Rechtsbeauftragter
 office-longer = Frist verlängert
 clock-started = Läuft seit
 longer-title = Frist verlängern

@@ -8,7 +8,6 @@ organizations-matches = Einreichungen, die als Arbeit für sie angegeben wurden:
 organizations-released = In einem Release
 organizations-existing = Sie erhalten keine neue Freigabe und kommen in kein neues Release, bleiben aber in vorhandenen Releases. Um ihre Nutzung zu stoppen, ordnen Sie einen Legal Hold an oder eröffnen Sie einen Fall.
 organizations-hold = Legal Hold für die aufgeführten Einreichungen anordnen
-organizations-similar = Auftragnehmer haben ähnliche Namen angegeben, die nicht ausgeschlossen sind. Ergänzen Sie die zugehörigen als weitere Namen oder Tochtergesellschaften.
 organizations-search-too = Suchen Sie nach der Organisation, um auch falsch geschriebene Namen und Erwähnungen in Dateien zu finden.
 organizations-import = Tabelle importieren
 organizations-import-exclude = Diese Organisationen auch ausschließen

@@ -527,8 +527,6 @@ office-approvals = { $count ->
    *[other] { $count } weitere Rechtsbeauftragte haben die Löschung genehmigt.
 }
 office-steps = Weitere Aktionen
-office-said = Schriftverkehr
-office-nothing-said = Zu diesem Fall gibt es keinen Schriftverkehr.
 office-notice = Meldung
 office-answer = Antwort des Antragstellers
 office-withdrawn = Meldung zurückgezogen

@@ -12,7 +12,6 @@ office-look-hint = Find the submissions that the notice concerns. Then add them 
 office-not-found = No content has been identified yet.
 office-no-holds = This case has no active legal hold.
 office-hold-affected = Place a legal hold on the affected content
-office-officer = Legal officer
 office-longer = Deadline extended
 clock-started = Runs from
 longer-title = Extend deadline

@@ -8,7 +8,6 @@ organizations-matches = Submissions that were declared as work for them: { $coun
 organizations-released = In a release
 organizations-existing = These get no new clearance and enter no new release, but existing releases keep them. To stop their use, place a legal hold or open a case.
 organizations-hold = Hold the listed submissions
-organizations-similar = Contractors declared similar names that are not excluded. Add those that belong as aliases or subsidiaries.
 organizations-search-too = To find misspelled names and mentions in files too, search for the organization.
 organizations-import = Import a spreadsheet
 organizations-import-exclude = Also exclude these organizations

@@ -527,8 +527,6 @@ office-approvals = { $count ->
    *[other] { $count } other legal officers have approved erasure.
 }
 office-steps = Other actions
-office-said = Correspondence
-office-nothing-said = This case has no correspondence.
 office-notice = Notice
 office-answer = Claimant response
 office-withdrawn = Notice withdrawn

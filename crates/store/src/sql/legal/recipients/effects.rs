@@ -16,7 +16,7 @@ use crate::{
 
 /// Whoever took a release along before the case locked what it concerns there has a copy, and is asked to
 /// remove it; or has confirmed that since they last took it along. Of everybody, or of one recipient (?5)
-/// of one release (?4).
+/// of one release (?4). A complete download that was sent none of it does not count.
 pub(super) const ASK: &str = "WITH concerned AS MATERIALIZED (
          SELECT submission, 
             iif(locked_index < from_index, from_index, coalesce(locked_index, 9223372036854775807)) AS locked
@@ -32,6 +32,14 @@ pub(super) const ASK: &str = "WITH concerned AS MATERIALIZED (
                GROUP BY release) AS among
          CROSS JOIN release_downloads ON release_downloads.release = among.release AND leaf_index < locked
              AND (?4 IS NULL OR (release_downloads.release = ?4 AND recipient = ?5))
+         WHERE NOT EXISTS (SELECT 1 FROM deliveries
+                 WHERE deliveries.release = among.release AND download = leaf_index AND is_complete = 1)
+             OR EXISTS (SELECT 1 FROM concerned
+                 CROSS JOIN release_members AS sent
+                     ON sent.release = among.release AND sent.submission = concerned.submission
+                 WHERE sent.submission >= (SELECT first_member FROM delivered_members AS ranges
+                     WHERE ranges.release = among.release AND download = release_downloads.leaf_index
+                         AND last_member >= sent.submission ORDER BY last_member LIMIT 1))
          GROUP BY release_downloads.release, recipient),
      told AS MATERIALIZED (
          SELECT release, recipient, CASE WHEN EXISTS (SELECT 1 FROM release_purges AS any_purge

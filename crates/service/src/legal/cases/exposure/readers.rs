@@ -1,0 +1,91 @@
+//! Who had access to a submission inside the service.
+
+use std::collections::BTreeSet;
+
+use attestry_api::legal::matters::Activity;
+use attestry_proof::payload::{
+    Payload,
+    access::{Access, AccessAct, AccessObject},
+    erasure::ErasureScope,
+};
+use attestry_store::legal::ConcernedSubmission;
+use uuid::Uuid;
+
+use super::{Exposure, Party, RowKey};
+use crate::{
+    ServiceError,
+    kernel::access::is_export_of_records,
+    legal::{LegalService, cases::findings::order_ends_access},
+};
+
+impl LegalService {
+    /// Adds the accesses up to the erasure, and the second reader.
+    pub(super) async fn add_readers(
+        &self,
+        case: Uuid,
+        target: &ConcernedSubmission,
+        exposure: &mut Exposure,
+    ) -> Result<(), ServiceError> {
+        let id = target.submission;
+        let mut files = target.files.clone();
+        let mut accesses: Vec<Access> = Vec::new();
+        let (mut is_erased, mut gone, mut last_order) = (false, BTreeSet::new(), None);
+        let statuses = exposure.statuses.entry(id).or_default();
+        self.kernel
+            .visit_payloads(id, |entry, payload, _| match payload {
+                Payload::Access(access) if !is_erased => accesses.push(access.body().clone()),
+                Payload::Erased(erased) => is_erased |= last_order == Some(erased.body().order.0),
+                Payload::Status(_) => statuses.add(entry.index, &payload),
+                Payload::ErasureOrdered(order) => match (&order.body().scope, &mut files) {
+                    (scope, _) if order_ends_access(id, scope) => is_erased = true,
+                    (ErasureScope::Everything, _) => {
+                        last_order.get_or_insert(entry.leaf_hash);
+                    }
+                    // A case forgets the hashes of the files that it has erased.
+                    (ErasureScope::Files(erased), Some(files)) => {
+                        gone.extend(erased.iter().map(|it| it.0));
+                        if order.body().case.0 == case {
+                            files.extend(erased.iter().map(|it| it.0));
+                        }
+                        if !files.is_empty() && files.iter().all(|it| gone.contains(it)) {
+                            last_order.get_or_insert(entry.leaf_hash);
+                        }
+                    }
+                    _ => {}
+                },
+                _ => {}
+            })
+            .await?;
+        for access in accesses {
+            let activity = match (access.act, access.object) {
+                _ if self.kernel.log.service_key(access.by.0).is_some() => continue,
+                (_, AccessObject::File(file))
+                    if files.as_ref().is_some_and(|listed| !listed.contains(&file.0)) =>
+                {
+                    continue;
+                }
+                _ if is_export_of_records(&access) => Activity::ExportedRecords,
+                (AccessAct::Export, _) => Activity::Exported,
+                (AccessAct::Download, AccessObject::File(_)) => Activity::Downloaded,
+                (AccessAct::View, AccessObject::File(_)) => Activity::Read,
+                _ => Activity::Opened,
+            };
+            exposure.add(
+                RowKey::new(activity, Party::Member(self.newest_key(access.by.0).await?)),
+                vec![id],
+                access.accessed_at.unix_seconds(),
+            );
+        }
+        for open in Box::pin(self.kernel.open_records(id)).await? {
+            let Some(reading) = open.record.second_reading() else { continue };
+            let key =
+                RowKey::new(Activity::SecondReader, Party::Provider(reading.provider.clone()));
+            exposure.add(
+                RowKey { model: Some(reading.model.clone()), ..key },
+                vec![id],
+                self.kernel.entry(open.index).await?.issued_at,
+            );
+        }
+        Ok(())
+    }
+}
