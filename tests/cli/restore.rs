@@ -428,12 +428,14 @@ fn work_is_suspended_while_an_undone_key_replacement_keeps_its_contractor_from_w
 fn what_a_replacement_key_did_after_the_backup_is_not_forgotten() {
     let (scene, [amended, other]) = office();
     let create = ["release", "create", "pilot", "--purpose", "evaluation", "--version", "2.0"];
+    scene.join("pilot", "consumer", "rival");
     backup(&scene, &[]);
     scene.run("eve", &create).exits(DONE);
     for member in ["lab", "cara", "carl"] {
         replace(&scene, member).exits(DONE);
     }
     scene.run("lab-new", &["release", "export", "pilot", "2.0", &scene.at("second")]).exits(DONE);
+    scene.run("rival", &["release", "export", "pilot", "2.0", &scene.at("third")]).exits(DONE);
     scene.amend("cara-new", &amended, "amended").exits(DONE);
     let stolen = scene.thumbprint("carl-new");
     scene.run("eve", &["key", "revoke", &stolen, "--reason", "compromised"]).exits(DONE);
@@ -473,8 +475,20 @@ fn what_a_replacement_key_did_after_the_backup_is_not_forgotten() {
     attestry(&["verify", &scene.at("pack.zip"), "--trust", &scene.trust()]).exits(DONE);
     replace(&scene, "lab").exits(DONE);
     let case = quarantine(&scene, &other);
-    let exposure = scene.run("lena", &["case", "exposure", &case]).exits(DONE).json().to_string();
-    assert!(exposure.contains("pilot 2.0") && exposure.contains("possible"), "{exposure}");
+    let exposure = scene.run("lena", &["case", "exposure", &case]).exits(DONE).json();
+    let downloads_by = |member: &str| {
+        let rows = exposure["exposure"].as_array().unwrap().iter();
+        let own = rows.filter(|row| {
+            row["release"] == "pilot 2.0" && row["recipient"] == scene.thumbprint(member).as_str()
+        });
+        Vec::from_iter(
+            own.map(|row| (row["basis"].as_str().unwrap(), row["count"].as_u64().unwrap())),
+        )
+    };
+    // The lost key's download counts only for the lab that had that key.
+    for member in ["lab-new", "rival"] {
+        assert_eq!(downloads_by(member), [("possible", 1)], "{member}: {exposure}");
+    }
     erase_in(&scene, &case);
     until("the deletion requests for both releases", || {
         scene.run("lab-new", &["removals", "list"]).json().to_string().contains("2.0").then_some(())

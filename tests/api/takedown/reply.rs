@@ -341,6 +341,55 @@ async fn a_request_for_access_has_a_clock_and_never_quarantines() {
 }
 
 #[tokio::test]
+async fn an_export_answers_a_request_for_access_only_if_nobody_else_can_have_asked() {
+    let scene = Scene::new().await;
+    let (server, officer) = (&scene.server, &scene.first);
+    let mut members = Vec::new();
+    for (name, email) in [
+        ("Ann Lee", "ann@example.org"),
+        ("ANN LEE", "lee@example.org"),
+        ("Bo Chan", "bo@example.org"),
+    ] {
+        let body = json!({ "roles": ["contractor"], "program": "pilot", "person": { "name": name, "email": email } });
+        let invited = server.post("/api/v1/invitations").json(&body).by(&server.admin).send().await;
+        let member = crate::api::support::Member::new();
+        server.enroll(&member, invited.status(201).json()["code"].as_str().unwrap()).await;
+        members.push(member);
+    }
+    for (claimant, email, answers) in [
+        ("Ann Lee", None, None),
+        ("Ann Lee", Some("private@example.net"), None),
+        ("Ann Lee", Some("Lee@example.org"), Some(1)),
+        ("Bo Chan", Some("private@example.net"), Some(2)),
+        ("Bo Chan", Some("ann@example.org"), Some(0)),
+    ] {
+        let fields = match email {
+            Some(email) => json!({ "claimant": claimant, "contact-email": email }),
+            None => json!({ "claimant": claimant, "contact-address": "1 High Street" }),
+        };
+        let notice = json!({ "ground": "gdpr-access", "fields": fields });
+        let opened = server.post("/api/v1/notices").json(&notice).send().await;
+        let case: Uuid = opened.status(201).json()["case"].as_str().unwrap().parse().unwrap();
+        server.service.catch_up().await.unwrap();
+        server.step(officer, case, &Step::new("upheld", "access-due").because("Verified.")).await;
+        for (number, member) in members.iter().enumerate() {
+            let request = json!({ "of": { "person": member.thumbprint().to_string() }, "reader": "contractor" });
+            let export =
+                server.post("/api/v1/packs?purpose=legal").json(&request).by(officer).send().await;
+            let file = attestry_proof::hash::Hash::of(&export.status(200).body).to_hex();
+            let dispatch =
+                json!({ "what": "reply", "means": "e-mail", "to": "Ann", "package": file });
+            let recorded = edit(&scene, case, json!({ "sent": dispatch })).await;
+            assert_eq!(
+                recorded.status.is_success(),
+                answers == Some(number),
+                "{claimant}, {email:?}, member {number}"
+            );
+        }
+    }
+}
+
+#[tokio::test]
 async fn a_name_that_the_reasons_give_cannot_be_withheld() {
     for is_withheld_first in [false, true] {
         let taken = Taken::new().await;

@@ -119,11 +119,20 @@ impl ReleaseHistory {
 }
 
 impl ReleasesService {
-    /// The newest keys of everyone who is recorded as having downloaded a release.
-    async fn recipients_of(
+    /// The newest keys of those who may have held a key that a restore lost: the holder of its predecessor or, if the
+    /// journal no longer names one, every recipient of the release.
+    async fn holders_of_lost(
         &self,
+        lost: Thumbprint,
         release: &ReleaseRecord,
     ) -> Result<Vec<Thumbprint>, ServiceError> {
+        let earlier = self.kernel.journal_facts().await?.predecessors_of(lost);
+        for key in earlier {
+            match self.identity.latest_key(key).await {
+                Err(ServiceError::UnknownKey { .. }) => {}
+                latest => return Ok(vec![latest?.key.thumbprint()]),
+            }
+        }
         let (ledger, mut labs) = (&self.kernel.ledger, Vec::new());
         let Some(first) = ledger.releases().release_members(release.id, None, 1).await?.pop()
         else {
@@ -171,11 +180,11 @@ impl ReleasesService {
                 Some(lab) => *lab,
                 None => match self.identity.latest_key(by).await {
                     Ok(latest) => latest.key.thumbprint(),
-                    // A restore logs a download again even if it has lost the key that made it. Any recipient may have had that key.
+                    // A restore logs a download again even if it has lost the key that made it.
                     Err(ServiceError::UnknownKey { .. }) => {
                         let Payload::Access(access) = &payload else { continue };
                         let at = access.body().accessed_at;
-                        for lab in Box::pin(self.recipients_of(release)).await? {
+                        for lab in Box::pin(self.holders_of_lost(by, release)).await? {
                             history.downloads.push(LoggedDownload {
                                 index,
                                 by,

@@ -184,6 +184,10 @@ impl ClearanceService {
         is_partial: bool,
     ) -> Result<BTreeMap<Hash, Claim>, ServiceError> {
         let Some(all) = self.all_versions(submission).await? else { return Ok(BTreeMap::new()) };
+        let has_erased_claims = !self.kernel.journal_facts().await?.erased_claims().is_empty();
+        if !has_erased_claims && self.kernel.ledger.scope().claims().await?.is_empty() {
+            return Ok(BTreeMap::new());
+        }
         let is_earlier = |file: &Hash| !current.paths.contains_key(file);
         let mut sizes = BTreeMap::from_iter(
             all.work.iter().chain(&all.request).map(|(file, size)| (*file, *size)),

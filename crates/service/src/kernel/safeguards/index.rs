@@ -13,13 +13,14 @@ use attestry_proof::{
     cose::{ContentType, Subject},
     hash::Hash,
     key::Thumbprint,
+    payload::Payload,
     size::LeafIndex,
 };
 use attestry_store::clearance::duplicates::TextBan;
 use tokio::sync::{Mutex, MutexGuard};
 use uuid::Uuid;
 
-use super::record::{Banned, Safeguard};
+use super::record::{Banned, Safeguard, decode};
 use crate::ServiceError;
 
 #[derive(Default)]
@@ -31,6 +32,8 @@ pub(crate) struct JournalFacts {
     position: u64,
     /// The leaf hashes of each key's revocations, except those that the log refused.
     revocations: HashMap<Thumbprint, BTreeSet<Hash>>,
+    /// For each key that replaced another or was rotated to, that other key.
+    predecessors: HashMap<Thumbprint, Thumbprint>,
     /// By the fingerprint of each banned file.
     submitters: HashMap<Hash, Submitters>,
     /// By case and submission, until the files are banned.
@@ -90,6 +93,20 @@ impl JournalFacts {
                     && let Subject::Key(key) = header.subject
                 {
                     self.revocations.entry(key).or_default().insert(record.leaf.0);
+                }
+                if matches!(header.content_type, ContentType::KeyEnrolled | ContentType::KeyRotated)
+                    && record.under.is_none()
+                {
+                    let (key, previous) = match Payload::parse(&decode(&record.payload)?, false) {
+                        Ok(Payload::KeyEnrolled(it)) => {
+                            (it.body().key.thumbprint, it.body().replaces)
+                        }
+                        Ok(Payload::KeyRotated(it)) => {
+                            (it.body().key.thumbprint, Some(it.body().previous))
+                        }
+                        _ => return Ok(()),
+                    };
+                    self.predecessors.extend(previous.map(|previous| (key.0, previous.0)));
                 }
             }
             Some(Safeguard::Refused(refused)) => {
@@ -158,6 +175,12 @@ impl JournalFacts {
     /// Whether the journal has a revocation of this key, which a restore may have been unable to log again.
     pub(crate) fn is_revoked(&self, key: Thumbprint) -> bool {
         self.revocations.get(&key).is_some_and(|leaves| !leaves.is_empty())
+    }
+
+    /// The keys that a key's holder had before it, newest first.
+    pub(crate) fn predecessors_of(&self, key: Thumbprint) -> Vec<Thumbprint> {
+        let earlier = |key: &Thumbprint| self.predecessors.get(key).copied();
+        std::iter::successors(earlier(&key), earlier).take(self.predecessors.len()).collect()
     }
 
     pub(crate) fn submitters_of(&self, fingerprint: Hash) -> Submitters {

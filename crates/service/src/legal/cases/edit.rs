@@ -107,8 +107,9 @@ fn dispatch_of(
             refused(if hex == "latest" {
                 "you have not exported the package for the claimant yet"
             } else if !matter.is_about_content {
-                "that file was not exported for this claimant after the request was upheld. Check whose data it has; if the \
-                 request gives another name than the member's, record the message without the file"
+                "that file was not exported for this claimant after the request was upheld. Check whose data it has. If the \
+                 request identifies the member neither by their e-mail address nor by a name that nobody else has, record the \
+                 message without the file"
             } else {
                 "that file is not a package that was exported for the claimant of this case"
             })
