@@ -54,6 +54,9 @@ pub(super) fn tell(info: &DecisionsInfo, output: &Output) {
     let mut lines = Vec::new();
     for file in &info.files {
         let mut add = |line: String| lines.push(format!("{}: {line}", printable(&file.path)));
+        if file.recognized {
+            add("the second reader could still name a client from this file".to_owned());
+        }
         for passage in &file.passages {
             add(format!(
                 "the second reader quoted “{}” ({})",

@@ -10,7 +10,10 @@ const GROUPS: [(&str, &[&str]); 9] = [
     ),
     ("Contractors", &["scrub", "model", "submit", "status", "withdraw"]),
     ("Reviewers", &["review", "clear", "reread"]),
-    ("Legal officers", &["case", "search", "organization", "hold", "export", "waive", "ban"]),
+    (
+        "Legal officers",
+        &["case", "search", "organization", "hold", "export", "waive", "approve", "ban"],
+    ),
     ("Rights holders", &["notice"]),
     ("Dataset consumers", &["release", "check", "use", "sync", "removals", "purge", "webhook"]),
     ("Administrators", &["program", "invite", "approval", "service-account", "draft", "policy"]),

@@ -41,6 +41,7 @@ mod policy;
 mod portal;
 mod program;
 mod purge;
+mod recognition;
 mod recover_admin;
 mod register;
 mod release;
@@ -162,6 +163,8 @@ enum Command {
     Reread(reread::Arguments),
     /// List or waive the flags that block clearance.
     Waive(flags::Arguments),
+    /// Approve work that the second reader recognized or did not read.
+    Approve(recognition::Arguments),
     /// Manage bans on files that were erased in a takedown.
     #[command(subcommand)]
     Ban(ban::Command),
@@ -300,6 +303,7 @@ pub fn run() -> ExitCode {
         Command::Organization(command) => organization::run(command, &output),
         Command::Reread(arguments) => reread::run(&arguments, &output),
         Command::Waive(arguments) => flags::waive(&arguments, &output),
+        Command::Approve(arguments) => recognition::approve(&arguments, &output),
         Command::Ban(command) => ban::run(&command, &output),
         Command::Withdraw(arguments) => withdraw::run(arguments, &output),
         Command::Notice(command) => takedown::notice::run(command, &output),

@@ -36,6 +36,8 @@ pub enum Command {
     Originals(OriginalsArguments),
     /// Show whether contractors must decide about every item that the anonymizer lists, or set it (administrators).
     Decisions(super::decisions::Arguments),
+    /// Show whether work that the second reader recognized or did not read needs approval, or set it (administrators).
+    Approval(super::recognition::RuleArguments),
     /// Show suspended keys and how recently staff must have used single sign-on, or set that (administrators).
     SignIn(super::sign_in_rule::Arguments),
     /// Show a program's data use agreement, or set it (administrators).
@@ -150,6 +152,7 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
         Command::Retention(arguments) => retention(&arguments, output),
         Command::Originals(arguments) => originals(&arguments, output),
         Command::Decisions(arguments) => super::decisions::run(&arguments, output),
+        Command::Approval(arguments) => super::recognition::rule(&arguments, output),
         Command::Agreement(arguments) => agreement::set(&arguments, output),
         Command::Work(arguments) => work(&arguments, output),
     }

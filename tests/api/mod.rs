@@ -47,6 +47,7 @@ mod quotas;
 mod reader_failures;
 mod receipts;
 pub mod recipients;
+mod recognition;
 mod registration;
 mod release_damage;
 pub mod releases;

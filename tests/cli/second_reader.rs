@@ -103,6 +103,7 @@ fn the_model_reads_only_the_copy_and_its_passages_become_suggestions() {
         .scrub("first", &["--second-reader", &url, "--second-reader-model", "small"])
         .exits(DONE);
     for words in [
+        "It could still name your client",
         "it takes the client to be Yeovale",
         "may identify the client. Only one firm is.",
         "a food company",
@@ -151,9 +152,12 @@ fn a_failure_means_not_read_and_never_clean() {
             "incomplete, malformed",
         ),
         (
-            completion(json!({ "content": clean.to_string() }), "length"),
+            Some((
+                400,
+                json!({ "error": { "message": "Unknown model for sk-test." } }).to_string(),
+            )),
             ["--threshold", "high"],
-            "incomplete, malformed",
+            "Unknown model for [key].",
         ),
         (saying(json!({})), ["--threshold", "high"], "incomplete, malformed"),
         (saying(clean.clone()), ["--second-reader-budget", "0"], "budget"),
@@ -176,7 +180,7 @@ fn a_failure_means_not_read_and_never_clean() {
         .says("identified a party");
     let (url, _requests) = server(saying(clean));
     let run = Folder::new(MEMO).scrub("out", &["--strict", "--second-reader", &url]).exits(DONE);
-    assert!(run.stdout.contains("It reported nothing"), "{run:?}");
+    assert!(run.stdout.contains("It named no client"), "{run:?}");
 }
 
 #[test]
@@ -339,4 +343,40 @@ fn a_listed_name_stays_undecided_and_unsent_in_later_runs_without_the_deny_list(
         assert!(run.exits(REFUSED).stdout.contains("A listed name is still in the copy"));
         assert!(requests.try_recv().is_err());
     }
+}
+
+#[test]
+fn a_small_context_gets_smaller_parts_and_a_reasoning_model_more_tokens() {
+    use axum::{Json, Router, http::HeaderMap, routing::post};
+    // It keeps the end of a long prompt, as Ollama does, and thinks for 5,000 tokens.
+    let (sender, whole) = mpsc::channel();
+    let answer = async move |headers: HeaderMap, Json(request): Json<Value>| {
+        assert!(headers["api-key"] == "sk-test" && !headers.contains_key("authorization"));
+        let [system, text] = [0, 1].map(|at| request["messages"][at]["content"].as_str().unwrap());
+        let tokens = (system.len() / 4 + text.len() / 2).min(4096);
+        let has_room = request["max_completion_tokens"].as_u64().unwrap() > 5000;
+        let check = system.lines().next().filter(|_| tokens < 4096).unwrap_or("none");
+        let said = json!({ "check": check, "client": "", "passages": [] }).to_string();
+        if has_room && tokens < 4096 {
+            sender.send(text.to_owned()).unwrap();
+        }
+        let choice = match has_room {
+            true => json!({ "message": { "content": said }, "finish_reason": "stop" }),
+            false => json!({ "message": { "content": "" }, "finish_reason": "length" }),
+        };
+        Json(json!({ "choices": [choice], "usage": { "prompt_tokens": tokens } }))
+    };
+    let handler = move |headers, body| {
+        let answer = answer.clone();
+        async move { answer(headers, body).await }
+    };
+    let router = Router::new().route("/openai/deployments/m/chat/completions", post(handler));
+    let (url, _stop) = crate::support::serve_in_background(router);
+    let lines = Vec::from_iter((100..900).map(|it| format!("line {it} of the stock\n")));
+    let url = format!("{}/openai/deployments/m?api-version=2024-10-21", url.trim_end_matches('/'));
+    let run =
+        Folder::new(&lines.concat()).scrub("out", &["--json", "--second-reader", &url]).exits(DONE);
+    assert_eq!(run.json()["second_reader"][0]["not_read"], Value::Null);
+    let read = String::from_iter(whole.try_iter());
+    assert!(lines.iter().all(|line| read.contains(line.trim())));
 }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 /// The client that it guesses, which no document has.
 pub const GUESS: &str = "Yeovale Dairies";
 
-/// It quotes each of its passages that a text has. A text with `HTTP 429` gets that status.
+/// It quotes each of its passages that a text has. A text with `HTTP 429` gets that status, and one with `anonymous` no guess.
 pub struct LanguageModel {
     pub url: String,
     texts: Arc<Mutex<Vec<String>>>,
@@ -25,8 +25,11 @@ impl LanguageModel {
             let quoted = passages.iter().filter(|(quote, _)| text.contains(quote)).map(|(quote, wording)| {
                 json!({ "quote": quote, "kind": "identifies-client", "reason": "Only one firm fits.", "wording": wording })
             });
+            let client = if text.contains("anonymous") { "" } else { GUESS };
+            let check = request["messages"][0]["content"].as_str().unwrap().lines().next();
             let content =
-                json!({ "client": GUESS, "passages": Vec::from_iter(quoted) }).to_string();
+                json!({ "check": check, "client": client, "passages": Vec::from_iter(quoted) })
+                    .to_string();
             let status = if text.contains("HTTP 429") {
                 StatusCode::TOO_MANY_REQUESTS
             } else {

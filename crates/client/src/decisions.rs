@@ -1,6 +1,9 @@
 //! The contractor's decisions about what remains in anonymized copies.
 
-use attestry_api::intake::decisions::{DecisionsInfo, DecisionsRequest, DecisionsSetting};
+use attestry_api::intake::decisions::{
+    ApprovalInfo, ApprovalRequest, ApprovalSetting, AwaitingApproval, DecisionsInfo,
+    DecisionsRequest, DecisionsSetting,
+};
 use attestry_proof::hash::Hash;
 use reqwest::{Method, StatusCode};
 use uuid::Uuid;
@@ -66,5 +69,38 @@ impl Client {
             }
             None => self.get_signed(&path).await,
         }
+    }
+
+    /// Whether a program requires approval of recognized or unread work, after setting that if `required` is given.
+    pub async fn approval_setting(
+        &self,
+        program: &str,
+        required: Option<bool>,
+    ) -> Result<ApprovalSetting, Failure> {
+        let path = format!("/api/v1/programs/{program}/approval");
+        match required {
+            Some(required) => {
+                self.send_json(Method::PUT, &path, &ApprovalSetting { required }).await
+            }
+            None => self.get_signed(&path).await,
+        }
+    }
+
+    pub async fn awaiting_approval(&self, program: &str) -> Result<AwaitingApproval, Failure> {
+        self.get_signed(&format!("/api/v1/programs/{program}/awaiting-approval")).await
+    }
+
+    pub async fn approval(&self, id: Uuid) -> Result<ApprovalInfo, Failure> {
+        self.get_signed(&format!("/api/v1/submissions/{id}/approval{}", self.stated_purpose('?')))
+            .await
+    }
+
+    pub async fn approve_work(&self, id: Uuid, version: u64) -> Result<ApprovalInfo, Failure> {
+        self.send_json(
+            Method::POST,
+            &format!("/api/v1/submissions/{id}/approval"),
+            &ApprovalRequest { version },
+        )
+        .await
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use attestry_scrub::second_reader::{self, Answer, Passage, Unread};
+use attestry_scrub::second_reader::{self, ANSWER_TOKENS, Answer, PART_BYTES, Passage, Unread};
 use reqwest::{StatusCode, Url, header};
 use zeroize::Zeroizing;
 
@@ -25,7 +25,14 @@ pub struct Reading {
     pub passages: Vec<Passage>,
     /// Set unless every part of the text was read.
     pub unread: Option<Unread>,
+    /// The provider's own words about that. They may quote the text, so they must not be stored.
+    pub error: Option<String>,
+    /// Whether a part did not fit the model's context, and was sent again in halves.
+    pub is_divided: bool,
 }
+
+/// Why a request has no answer, and the provider's message.
+type Failure = (Unread, Option<String>);
 
 impl Reading {
     /// Why the server failed, if the next text would fare no better.
@@ -37,9 +44,18 @@ impl Reading {
                 Unread::Unreachable
                     | Unread::Timeout
                     | Unread::RateLimited
-                    | Unread::Status(401 | 403 | 404)
+                    | Unread::Truncated
+                    | Unread::Unconfirmed
+                    | Unread::Status(..=499)
             )
         })
+    }
+
+    fn add(&mut self, Answer { client, mut passages, .. }: Answer) {
+        passages.retain(|new| self.passages.iter().all(|known| known.quote != new.quote));
+        self.passages.append(&mut passages);
+        let is_new = !client.is_empty() && !self.clients.contains(&client);
+        self.clients.extend(is_new.then_some(client));
     }
 }
 
@@ -107,61 +123,93 @@ impl SecondReader {
         &self.model
     }
 
-    /// Reads a text in parts, and deducts their cost from `budget`. It stops at the first part that the server does not answer.
-    /// No part is sent after the `deadline`.
+    /// Reads a received text in parts, and deducts their cost from `budget`. A part that does not fit the model's context is
+    /// sent again in halves, at no further cost. It stops at the first part that the server does not answer. No part is sent
+    /// after the `deadline`.
     pub async fn read(&self, text: &str, budget: &mut usize, deadline: Option<Instant>) -> Reading {
-        let mut reading = Reading::default();
-        for part in second_reader::parts(text) {
-            let answer = match budget.checked_sub(second_reader::cost(part)) {
-                _ if deadline.is_some_and(|it| Instant::now() > it) => Err(Unread::Timeout),
-                Some(left) => {
-                    *budget = left;
-                    self.ask(part).await
-                }
-                None => Err(Unread::OverBudget),
+        let (mut reading, mut part_bytes, mut limit) = (Reading::default(), PART_BYTES, 0);
+        for part in second_reader::parts(text, PART_BYTES) {
+            let Some(left) = budget.checked_sub(second_reader::cost(&part)) else {
+                return Reading { unread: Some(Unread::OverBudget), ..reading };
             };
-            match answer {
-                Ok(Answer { client, mut passages }) => {
-                    passages.retain(|new| {
-                        reading.passages.iter().all(|known| known.quote != new.quote)
-                    });
-                    reading.passages.append(&mut passages);
-                    let is_new = !client.is_empty() && !reading.clients.contains(&client);
-                    reading.clients.extend(is_new.then_some(client));
+            *budget = left;
+            let mut waiting = vec![part.into_owned()];
+            while let Some(piece) = waiting.pop() {
+                if piece.len() > part_bytes {
+                    let smaller = second_reader::parts(&piece, part_bytes);
+                    waiting.extend(smaller.into_iter().rev().map(String::from));
+                    continue;
                 }
-                Err(cause @ (Unread::Refused | Unread::InvalidAnswer)) => {
-                    reading.unread = Some(cause)
+                let failure = match deadline.is_some_and(|it| Instant::now() > it) {
+                    true => Some((Unread::Timeout, None)),
+                    false => self.ask(&piece, ANSWER_TOKENS[limit], &mut reading).await.err(),
+                };
+                match failure {
+                    None => {}
+                    Some((Unread::Truncated, _)) if second_reader::is_divisible(&piece) => {
+                        (part_bytes, reading.is_divided) = (piece.len() * 2 / 3, true);
+                        waiting.push(piece);
+                    }
+                    Some((Unread::OutOfTokens, _)) if limit + 1 < ANSWER_TOKENS.len() => {
+                        limit += 1;
+                        waiting.push(piece);
+                    }
+                    Some((cause, error)) => {
+                        (reading.unread, reading.error) = (Some(cause), error);
+                        if !matches!(
+                            cause,
+                            Unread::Refused | Unread::InvalidAnswer | Unread::OutOfTokens
+                        ) {
+                            return reading;
+                        }
+                    }
                 }
-                Err(cause) => return Reading { unread: Some(cause), ..reading },
             }
         }
         reading
     }
 
-    async fn ask(&self, text: &str) -> Result<Answer, Unread> {
+    /// Adds the answer about one part to a reading. What a model found in half a text is still worth knowing.
+    async fn ask(
+        &self,
+        text: &str,
+        answer_tokens: u32,
+        reading: &mut Reading,
+    ) -> Result<(), Failure> {
         let failed = |error: reqwest::Error| match error.is_timeout() && !error.is_connect() {
-            true => Unread::Timeout,
-            false => Unread::Unreachable,
+            true => (Unread::Timeout, None),
+            false => (Unread::Unreachable, None),
         };
         let mut request =
             self.http.post(self.endpoint.clone()).header(header::CONTENT_TYPE, "application/json");
         if let Some(key) = &self.key {
-            request = request.bearer_auth(key.as_str());
+            // Azure's deployment URLs take a key in a header of their own, and only Entra's tokens as bearer tokens.
+            let is_azure =
+                self.endpoint.path().contains("/openai/deployments/") && !key.starts_with("eyJ");
+            request = if is_azure {
+                request.header("api-key", key.as_str())
+            } else {
+                request.bearer_auth(key.as_str())
+            };
         }
-        let mut response =
-            request.body(second_reader::request(&self.model, text)).send().await.map_err(failed)?;
-        match response.status() {
-            StatusCode::OK => {}
-            StatusCode::TOO_MANY_REQUESTS => return Err(Unread::RateLimited),
-            other => return Err(Unread::Status(other.as_u16())),
-        }
-        let mut body = Vec::new();
+        let request = request.body(second_reader::request(&self.model, text, answer_tokens));
+        let (mut response, mut body) = (request.send().await.map_err(failed)?, Vec::new());
         while let Some(chunk) = response.chunk().await.map_err(failed)? {
             body.extend_from_slice(&chunk);
             if body.len() > RESPONSE_BYTES_MAX {
-                return Err(Unread::InvalidAnswer);
+                return Err((Unread::InvalidAnswer, None));
             }
         }
-        second_reader::answer(&body, text)
+        if response.status() != StatusCode::OK {
+            if let Some(key) = &self.key {
+                body = String::from_utf8_lossy(&body).replace(key.as_str(), "[key]").into_bytes();
+            }
+            let (cause, message) = second_reader::provider_error(response.status().as_u16(), &body);
+            return Err((cause, Some(message).filter(|it| !it.is_empty())));
+        }
+        let answer = second_reader::answer(&body, text).map_err(|cause| (cause, None))?;
+        let unread = answer.unread;
+        reading.add(answer);
+        unread.map_or(Ok(()), |cause| Err((cause, None)))
     }
 }

@@ -25,6 +25,9 @@ use crate::{
 /// The directory of an audit pack that holds the records about its submission.
 pub const PACK_DIRECTORY: &str = "records/";
 
+/// That of the approvals. Earlier verifiers refuse a pack that has an unknown kind of record in the other one.
+pub const APPROVALS_DIRECTORY: &str = "approvals/";
+
 const SCHEMA: u32 = 1;
 
 /// The subject of the records about a submission: a version 8 UUID, which no submission can have.
@@ -73,6 +76,18 @@ pub enum Content {
     Access(AccessChange),
     /// A legal officer changed the file of the case that the record is about.
     Case(case::CaseEntry),
+    /// A legal officer approved work that the second reader recognized or did not read in full.
+    Approval(Approval),
+}
+
+/// Who approved which version of a submission, and what was known of its files.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Approval {
+    pub approved_by: KeyId,
+    /// The position of that version's `redaction-check`.
+    pub redaction_check: u64,
+    pub recognized_files: u64,
+    pub unread_files: u64,
 }
 
 /// A change of access that concerns single sign-on.
@@ -256,6 +271,18 @@ impl TypedRecord {
         }
     }
 
+    pub const fn approval(&self) -> Option<&Approval> {
+        match &self.body {
+            Content::Approval(approval) => Some(approval),
+            _ => None,
+        }
+    }
+
+    /// Where an audit pack has it.
+    pub const fn pack_directory(&self) -> &'static str {
+        if self.approval().is_some() { APPROVALS_DIRECTORY } else { PACK_DIRECTORY }
+    }
+
     pub const fn access_change(&self) -> Option<&AccessChange> {
         match &self.body {
             Content::Access(change) => Some(change),
@@ -301,6 +328,13 @@ impl TypedRecord {
             Content::Case(entry) => vec![
                 ("Record", "the file of a case was changed".to_owned()),
                 ("Changed by the key", entry.by.to_string()),
+            ],
+            Content::Approval(approval) => vec![
+                ("Record", "a legal officer approved work that the second reader recognized or did not read".to_owned()),
+                ("Approved by the key", approval.approved_by.to_string()),
+                ("Entry of the redaction check", approval.redaction_check.to_string()),
+                ("Files recognized", approval.recognized_files.to_string()),
+                ("Files not read in full", approval.unread_files.to_string()),
             ],
             Content::Access(change) => vec![("Record", change.describe())],
             Content::Statement { .. } => {

@@ -30,6 +30,8 @@ pub enum Shape {
     Heading(u8),
     /// In a cell of a table: numbers of the table, the row and the column.
     Cell(u16, u16, u16),
+    /// The formula of a sheet's cell. Its result follows it.
+    Formula,
 }
 
 impl Place {
@@ -68,7 +70,7 @@ pub struct Block {
     pieces: Vec<Piece>,
     text: String,
     anchors: Vec<Anchor>,
-    /// For the view: numbers as their cells display them, by row and column.
+    /// Numbers as their cells display them, by row and column.
     displayed: BTreeMap<(u32, u32), String>,
 }
 
@@ -152,6 +154,19 @@ impl Block {
             }
         }
         Some(joined)
+    }
+
+    /// A block of the same part, without pieces.
+    pub fn emptied(&self) -> Self {
+        let (part, sheet, fields) = (self.part.clone(), self.sheet.clone(), self.fields.clone());
+        Self { part, sheet, fields, ..Self::default() }
+    }
+
+    /// The place and the bytes of the piece at an offset.
+    pub fn piece_at(&self, offset: usize) -> Option<(Place, std::ops::Range<usize>)> {
+        let next = self.pieces.partition_point(|piece| piece.start <= offset);
+        let Piece { start, place } = self.pieces[next.checked_sub(1)?];
+        Some((place, start..self.pieces.get(next).map_or(self.text.len(), |it| it.start) - 1))
     }
 
     /// Notes an image after the text so far. A vector image belongs to the image before it.

@@ -99,7 +99,7 @@ pub enum Reason {
     Link,
     /// The system does not let it be read.
     Unreadable,
-    /// Its font does not say which letters its shapes are.
+    /// Its font or code page does not say which letters it has.
     UnknownLetters,
     /// Nobody read the text in its pixels: no engine, no decoder, or the engine failed.
     NoOcr,

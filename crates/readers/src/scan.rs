@@ -124,6 +124,8 @@ pub trait Sink<'s> {
 
     fn is_planning(&self) -> bool;
 
+    fn needs_displayed_numbers(&self) -> bool;
+
     /// Searches the text of a part.
     fn block(&mut self, site: &Site, block: &Block);
 

@@ -15,7 +15,7 @@ const COLUMNS_MAX: usize = 50;
 const CELLS_MAX: usize = 20_000;
 
 /// Part of a workbook that names its sheets.
-const WORKBOOK: &str = "xl/workbook.xml";
+pub(crate) const WORKBOOK: &str = "xl/workbook.xml";
 
 /// The text of a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -147,6 +147,8 @@ pub(crate) struct Gathering {
     sheets: Option<Cells>,
     /// Set to gather all text at every depth, without its layout.
     transcript: Option<Transcript>,
+    /// Whether that transcript is to have the text as a recipient reads it.
+    pub(crate) is_received: bool,
 }
 
 impl Gathering {
@@ -164,6 +166,7 @@ impl Gathering {
             cells,
             sheets: None,
             transcript: None,
+            is_received: false,
         }
     }
 
@@ -191,7 +194,13 @@ impl Gathering {
 
     pub(crate) fn transcribe_markup(&mut self, html: &str) {
         if let Some(transcript) = &mut self.transcript {
-            crate::read::html::markup(html, |text| transcript.note(text, self.bytes_max));
+            crate::read::html::markup(html, |text| {
+                let is_link = text.starts_with("http") && !text.contains(char::is_whitespace);
+                match self.is_received && is_link {
+                    true => transcript.write(&format!("{text}\n"), self.bytes_max),
+                    false => transcript.note(text, self.bytes_max),
+                }
+            });
         }
     }
 
@@ -206,7 +215,9 @@ impl Gathering {
     /// An empty one for a scan that works beside this one.
     pub(crate) fn beside(&self) -> Self {
         match self.sheets {
-            None if self.is_transcript() => Self::of_transcript(self.bytes_max),
+            None if self.is_transcript() => {
+                Self { is_received: self.is_received, ..Self::of_transcript(self.bytes_max) }
+            }
             Some(_) => Self::of_cells(self.bytes_max),
             None => Self::new(self.bytes_max),
         }
@@ -218,7 +229,12 @@ impl Gathering {
             return sheets.add(block);
         }
         if let Some(transcript) = &mut self.transcript {
-            return transcript.add(block, self.bytes_max);
+            return match self.is_received {
+                true => {
+                    transcript.receive(block.rejoined().as_ref().unwrap_or(block), self.bytes_max)
+                }
+                false => transcript.add(block, self.bytes_max),
+            };
         }
         let is_sheet = block.sheet().is_some();
         // What has a name there is a setting, or the name of a sheet, and no cell.

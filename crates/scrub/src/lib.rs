@@ -51,6 +51,7 @@ mod listed;
 mod lookalike;
 mod page;
 mod plain;
+mod received;
 mod repeats;
 mod scan;
 mod search;

@@ -136,7 +136,12 @@ impl attestry_readers::search::Search for Scanner {
     }
 
     fn observe(&self, text: &str, hits: &[Hit], is_unescaped: bool) {
-        self.observe(if is_unescaped { crate::anonymize::code::ESCAPED } else { "" }, text, hits);
+        self.observe(
+            if is_unescaped { crate::anonymize::code::ESCAPED } else { "" },
+            text,
+            hits,
+            Default::default(),
+        );
     }
 }
 

@@ -106,6 +106,18 @@ impl Scanner {
         scan.file(&Site::outermost(name), bytes);
         scan.take_transcript()
     }
+
+    /// The same with a body that is what a recipient reads: the name of each file and sheet in brackets, and a row of cells,
+    /// as they are displayed, on one line.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn received_text(&self, name: &str, bytes: &[u8], bytes_max: usize) -> Transcript {
+        let (mut scan, mut gathering) = (Scan::new(self), Gathering::of_transcript(bytes_max));
+        gathering.is_received = true;
+        scan.shown = Some(gathering);
+        scan.file(&Site::outermost(name), bytes);
+        scan.take_transcript()
+    }
 }
 
 impl Scan<'_> {

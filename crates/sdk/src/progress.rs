@@ -133,6 +133,10 @@ pub enum Warning {
     RubricUnclear(Vec<String>),
     /// An agent gets this file, which contains a file of the deliverable, or most of its text.
     DeliverableExposed(String),
+    /// This many items that the anonymizer listed stay in the copies without a decision.
+    Undecided(usize),
+    /// The second reader gave a guess at the client of these copies.
+    Recognized,
     /// These recorded runs used purged work, and were not among the purged folders.
     RunsNotPurged(Vec<String>),
     /// These judges and experts were named as recipients of purged work.
@@ -209,6 +213,8 @@ impl fmt::Display for Warning {
             Self::RunOfOtherRelease(path) => write!(f, "{} is a run of another release; purge that release with --runs too", path.display()),
             Self::RubricLinesUnread(lines) => write!(f, "these lines of the rubric are not scored: {lines:?}; if one is a criterion, give it points, such as [+2] or [-5]"),
             Self::RubricUnclear(lines) => write!(f, "the rubric cannot be scored, because these lines leave the points unclear: {lines:?}; start each criterion with its points, such as [+2] or [-5]"),
+            Self::Undecided(count) => write!(f, "listed items that stay in the copies without your decision: {count}; the reviewer sees them"),
+            Self::Recognized => f.write_str("the second reader could still name your client from these copies"),
             Self::DeliverableExposed(path) => write!(f, "{path} contains a file of the deliverable, or most of its text, and an agent will get it; remove it from the request unless you were given it"),
             Self::RunsNotPurged(runs) => write!(f, "you recorded runs that used the recalled work, and that this command did not purge: {runs:?}; pass their folders with --runs"),
             Self::SentToGraders(names) => write!(f, "you named graders as recipients of the recalled work: {names:?}; have them delete their copies, or declare those as remaining"),

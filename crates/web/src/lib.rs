@@ -161,6 +161,7 @@ fn pages() -> Router<AppState> {
         .route("/review", get(clearance::review::queue::list))
         .route("/review/next", get(clearance::review::queue::next))
         .route("/review/{id}", get(clearance::review::show).post(clearance::review::draft))
+        .route("/review/{id}/approval", post(clearance::review::approve))
         .route("/review/{id}/both", get(clearance::review::file::both))
         .route("/review/{id}/changes", get(clearance::review::changes::show))
         .route("/review/{id}/files/{sha256}", get(clearance::review::file::show))

@@ -146,6 +146,17 @@ impl Workers {
         .await
     }
 
+    pub async fn received_text(
+        &self,
+        job: &Job<'_>,
+        bytes_max: usize,
+    ) -> Result<Transcript, Error> {
+        self.ask(job, Task::ReceivedText { bytes_max }, |text, _| {
+            fits(&text, bytes_max).then_some(text)
+        })
+        .await
+    }
+
     pub async fn preview(&self, job: &Job<'_>, bytes_max: usize) -> Result<Preview, Error> {
         self.ask(job, Task::Preview { bytes_max }, |preview, _| Some(preview)).await
     }

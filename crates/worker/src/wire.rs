@@ -65,6 +65,10 @@ pub(crate) enum Task {
     Transcribe {
         bytes_max: usize,
     },
+    /// The text as a recipient reads it.
+    ReceivedText {
+        bytes_max: usize,
+    },
     Preview {
         bytes_max: usize,
     },

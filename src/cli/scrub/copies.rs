@@ -36,9 +36,18 @@ pub(super) struct Copies {
     /// The record of each copy by its name, with its size and digest.
     #[serde(skip)]
     pub(super) records: BTreeMap<String, (u64, Hash, CopyRecord)>,
-    /// The name of each copy's original and the stand-ins that were written, by the copy's name.
+    /// By the copy's name.
     #[serde(skip)]
-    pub(super) sources: BTreeMap<String, (String, BTreeSet<String>)>,
+    pub(super) sources: BTreeMap<String, Source>,
+}
+
+/// What a copy was made of.
+#[derive(Debug)]
+pub(super) struct Source {
+    pub(super) original: String,
+    /// The stand-ins that were written, and the occurrences that were replaced, by row of the plan.
+    pub(super) inserted: BTreeSet<String>,
+    pub(super) replaced: BTreeMap<usize, u64>,
 }
 
 #[derive(Debug, Serialize)]
@@ -176,8 +185,8 @@ impl Copies {
         }
         self.removed.extend(removed);
         self.unchanged.extend(unchanged.map(|reason| Unchanged { path: original.clone(), reason }));
-        for (row, count) in replaced {
-            *self.by_row.entry(row).or_default() += count;
+        for (row, count) in &replaced {
+            *self.by_row.entry(*row).or_default() += count;
         }
         if originals.has(&original) {
             self.files.push(Renamed {
@@ -185,7 +194,7 @@ impl Copies {
                 to: name.clone(),
             });
         }
-        self.sources.insert(name.clone(), (original, inserted));
+        self.sources.insert(name.clone(), Source { original, inserted, replaced });
         self.records.insert(name, (bytes.len() as u64, Hash::of(&bytes), record));
         Ok(())
     }

@@ -37,7 +37,7 @@ pub(super) fn run(
     arguments: &Arguments,
     found: &[InputFile],
     (scanner, naming): (&Scanner, &Scanner),
-    (plan, reader): (&mut Plan, Option<&mut Session>),
+    (plan, mut reader): (&mut Plan, Option<&mut Session>),
     output: &Output,
 ) -> Result<Option<Outcome>, Failure> {
     let (out, plan_file) = (arguments.out.as_deref(), arguments.plan.as_deref());
@@ -79,7 +79,13 @@ pub(super) fn run(
     if arguments.anonymize {
         let rows = plan.rows.clone();
         remains::inherit(&written, scanner, plan, &copies)?;
-        remains::search(&written, scanner, plan, reader)?;
+        remains::search(&written, (scanner, &copies), plan, reader.as_deref_mut())?;
+        for name in reader.iter().flat_map(|it| it.recognized()) {
+            copies
+                .records
+                .entry(name.to_owned())
+                .and_modify(|(.., record)| record.recognized = true);
+        }
         for name in scanner.name_check(plan).kept_names(plan) {
             output.caution(format_args!("{name:?} names a listed party, and stays because the plan keeps it; delete its row to have it replaced"));
         }

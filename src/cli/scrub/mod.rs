@@ -14,7 +14,10 @@ mod summary;
 use std::{path::PathBuf, process::ExitCode};
 
 use attestry_client::write;
-use attestry_scrub::{Hidden, Plan, Report, Severity, anonymize::Action};
+use attestry_scrub::{
+    Hidden, Plan, Report, Severity,
+    anonymize::{Action, Group},
+};
 use attestry_sdk::scan::{new_scanner, scan_inputs, select_inputs, setup::load_rules};
 use attestry_terminal::show_progress;
 
@@ -24,7 +27,7 @@ use super::{
     selection::SelectionFlags,
 };
 
-const EXIT_CODES: &str = "Exit codes: 0 no findings at or above the threshold, 1 findings at or above the threshold, undecided images or, with --strict, anything undecided, \
+const EXIT_CODES: &str = "Exit codes: 0 no findings at or above the threshold, 1 findings at or above the threshold, undecided images, a decision that did not take effect or, with --strict, anything undecided, \
      2 unreadable content or a file that could not be copied (with or without findings), or invalid usage";
 
 /// What to search.
@@ -82,7 +85,7 @@ pub struct Arguments {
     /// Find names by rules alone, even if the name model is installed.
     #[arg(long)]
     no_model: bool,
-    /// Exit with 1 if any suggestion is undecided, or if the second reader did not read everything or identified a listed party.
+    /// Exit with 1 if any suggestion is undecided, or if the second reader did not read everything or named a client.
     #[arg(long, requires = "anonymize")]
     strict: bool,
     #[command(flatten)]
@@ -149,15 +152,15 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let missing = copies.as_ref().map_or(0, copies::Copies::missing);
     let undecided = recognizable::undecided_images(&plan);
     let is_judged = reader.as_ref().is_some_and(second_reader::Session::has_read_all);
-    let is_identified = reader.as_ref().is_some_and(|it| it.has_identified);
+    let is_identified = reader.as_ref().is_some_and(second_reader::Session::has_recognized);
     let open = match arguments.strict {
         true => {
             plan.suggestions().len() + usize::from(reader.is_some() && !is_judged || is_identified)
         }
-        false => undecided,
+        false => undecided + recognizable::count(&plan, Group::Unapplied),
     };
     // The check mark must not stand above a listed name that remains.
-    let is_doubtful = open > 0 || is_identified || recognizable::listed_names(&plan) > 0;
+    let is_doubtful = open > 0 || is_identified || recognizable::count(&plan, Group::Named) > 0;
     if missing > 0 {
         show::page(&remaining.blocking(arguments.threshold), output);
         output.line("");
@@ -182,8 +185,8 @@ pub fn run(arguments: Arguments, output: &Output) -> Result<ExitCode, Failure> {
         }
     }
     if arguments.anonymize {
-        recognizable::show(&plan, remaining, output);
         reader.iter().for_each(|it| it.show(output));
+        recognizable::show(&plan, remaining, output);
         if !is_judged {
             recognizable::substance(&plan, output);
         }

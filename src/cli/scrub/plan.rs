@@ -5,7 +5,7 @@ use std::path::Path;
 use attestry_client::write;
 use attestry_scrub::{
     Plan, Scanner,
-    anonymize::{Action, EntityKind, Group},
+    anonymize::{Action, EntityKind},
 };
 use attestry_sdk::Stage;
 use attestry_terminal::show_progress;
@@ -15,6 +15,8 @@ use crate::cli::output::{Failure, Output};
 
 /// Most bytes of a plan file.
 const BYTES_MAX: u64 = 64 << 20;
+/// Most listed names whose absence is pointed out. A long list may serve for many jobs.
+const NOT_FOUND_SHOWN: usize = 5;
 
 /// The plan in a file; an empty one if there is no such file yet.
 pub(super) fn read(path: Option<&Path>, out: Option<&Path>) -> Result<Plan, Failure> {
@@ -70,6 +72,11 @@ pub(super) fn extend(
             "fewer names are found in text that is not English ({languages}); read it with care"
         ));
     }
+    for name in survey.not_found.iter().take(NOT_FOUND_SHOWN) {
+        output.caution(format_args!(
+            "{name:?} is on the deny list, and was found nowhere; check its spelling, and look for it in scans and images"
+        ));
+    }
     if survey.unlisted > 0 {
         let count = survey.unlisted;
         output.caution(format_args!(
@@ -86,13 +93,13 @@ pub(super) fn warn_of_mistakes(plan: &Plan, output: &Output) {
         // A row that the anonymizer made has a context. One of an earlier version's files may rightly match nothing.
         let is_typed = row.context.is_empty()
             && row.party.is_empty()
-            && !matches!(row.kind, EntityKind::Image | EntityKind::Area);
+            && !matches!(row.kind, EntityKind::Image | EntityKind::Area | EntityKind::Passage);
         let problem = match row.action {
             Action::Keep
                 if !row.stand_in.is_empty()
                     && row.party.is_empty()
                     && row.is_open()
-                    && row.group() != Some(Group::Passage) =>
+                    && row.kind != EntityKind::Passage =>
             {
                 "has a stand-in, but stays until its action is replace"
             }

@@ -23,9 +23,9 @@ pub(super) fn undecided_images(plan: &Plan) -> usize {
     kept_images(plan).filter(|row| row.is_open()).count()
 }
 
-/// How many forms of listed names are in the copies, and wait for a decision.
-pub(super) fn listed_names(plan: &Plan) -> usize {
-    plan.suggestions().into_iter().filter(|row| row.group() == Some(Group::Named)).count()
+/// How many suggestions of a group wait for a decision.
+pub(super) fn count(plan: &Plan, group: Group) -> usize {
+    plan.suggestions().into_iter().filter(|row| row.group() == Some(group)).count()
 }
 
 fn some(lines: &[String], most: usize, output: &Output) {
@@ -39,6 +39,13 @@ fn line(row: &Row) -> String {
     format!("{:<15}{}  ×{}  ({})", row.kind.as_str(), shown(row), row.count, printable(&row.reason))
 }
 
+/// A column with the number of its undecided values, and some of them.
+fn column(plan: &Plan, name: &str) -> String {
+    let own = plan.rows.iter().filter(|row| row.column == name && row.is_open() && row.count > 0);
+    let examples = Vec::from_iter(own.clone().take(SHOWN).map(|row| row.value.as_str())).join(", ");
+    format!("  {}: {}, such as {}", printable(name), own.count(), printable(&examples))
+}
+
 /// Each group under its reason, and each item with its context.
 fn groups(plan: &Plan, output: &Output) {
     let mut open = plan.suggestions();
@@ -46,6 +53,9 @@ fn groups(plan: &Plan, output: &Output) {
     for rows in open.chunk_by(|one, other| one.group() == other.group()) {
         let heading = rows[0].group().map_or("", Group::reason);
         let item = |row: &&Row| {
+            if !row.column.is_empty() {
+                return column(plan, &row.column);
+            }
             let detail = if row.reason == heading { &row.context } else { &row.reason };
             format!("  {:<24} ×{:<3} {}", printable(&row.value), row.count, printable(detail))
         };
@@ -94,7 +104,12 @@ pub(super) fn show(plan: &Plan, remaining: &Report, output: &Output) {
             "  When you submit, the reviewer sees the terms that you kept or left undecided.",
         );
     }
-    if listed_names(plan) > 0 {
+    if count(plan, Group::Unapplied) > 0 {
+        output.caution(
+            "a decision did not take effect; see above. In the plan, keep the passage, or add a term that replaces it everywhere",
+        );
+    }
+    if count(plan, Group::Named) > 0 {
         output.caution("a name on the deny list may still be in the copies; see above");
     }
     match undecided_images(plan) {

@@ -9,7 +9,10 @@ use attestry_scrub::{
 };
 use attestry_sdk::scan::files::InputFile;
 
-use super::{copies::Copies, second_reader::Session};
+use super::{
+    copies::{Copies, Source},
+    second_reader::Session,
+};
 use crate::cli::output::Failure;
 
 fn each_text(
@@ -38,9 +41,9 @@ pub(super) fn inherit(
         else {
             continue;
         };
-        each_text(std::slice::from_ref(copy), scanner, |name, text| {
+        each_text(std::slice::from_ref(copy), scanner, |_, text| {
             let values = Vec::from_iter(record.open.iter().map(|row| row.value.as_str()));
-            let found = located_all(&values, &[name, &text.body, &text.rest].join("\n"));
+            let found = located_all(&values, &format!("{}{}", text.body, text.rest));
             for (row, _) in record.open.iter().zip(found).filter(|(_, found)| found.is_some()) {
                 plan.suggest_again(row);
             }
@@ -50,26 +53,31 @@ pub(super) fn inherit(
     Ok(())
 }
 
-/// Searches the copies for the listed names, has the second reader read those without any, and adds what both find to the plan.
+/// Confirms the plan's decisions in the copies and searches them for the listed names. Then the second reader reads those
+/// without any. What each finds is added to the plan.
 pub(super) fn search(
-    copies: &[InputFile],
-    scanner: &Scanner,
+    written: &[InputFile],
+    (scanner, copies): (&Scanner, &Copies),
     plan: &mut Plan,
     reader: Option<&mut Session>,
 ) -> Result<(), Failure> {
+    let mut decisions = scanner.decision_check(plan).map_err(Failure::usage)?;
     let mut check = scanner.name_check(plan);
-    if check.is_needed() {
-        each_text(copies, scanner, |name, text| {
-            check.add(name, text);
-            Ok(())
-        })?;
-        check.finish(plan);
-    }
+    each_text(written, scanner, |name, text| {
+        check.add(name, text);
+        if let Some(source) = copies.sources.get(name) {
+            decisions.add(plan, &source.original, &text.body, &source.replaced);
+        }
+        Ok(())
+    })?;
+    decisions.finish(plan);
+    check.finish(plan);
     let Some(reader) = reader else { return Ok(()) };
     let listed = scanner.name_check(plan);
     let search = RemainsSearch::new(plan, &listed);
-    each_text(copies, scanner, |name, text| {
-        reader.read(name, text, &listed, search.has_open_name(name, text))
+    each_text(written, scanner, |name, text| {
+        let original = copies.sources.get(name).map_or("", |it| &it.original);
+        reader.read((name, original), text, &listed, search.has_open_name(original, text))
     })?;
     reader.suggest_in(plan);
     Ok(())
@@ -85,11 +93,11 @@ pub(super) fn record(
     let (search, mut found) = (RemainsSearch::new(plan, &scanner.name_check(plan)), HashSet::new());
     let images =
         Vec::from_iter(plan.suggestions().into_iter().filter(|row| row.kind == EntityKind::Image));
-    let lasting = Vec::from_iter(
-        plan.rows.iter().filter(|row| matches!(row.group(), Some(Group::Named | Group::Passage))),
-    );
+    let lasting = Vec::from_iter(plan.rows.iter().filter(|row| {
+        matches!(row.group(), Some(Group::Named | Group::Unapplied | Group::Passage))
+    }));
     each_text(written, scanner, |name, text| {
-        let Some(((original, inserted), (.., record))) =
+        let Some((Source { original, inserted, .. }, (.., record))) =
             copies.sources.get(name).zip(copies.records.get_mut(name))
         else {
             return Ok(());
@@ -97,13 +105,15 @@ pub(super) fn record(
         // The original may be an earlier copy, whose stand-ins stay.
         let mut inserted = inserted.clone();
         inserted.extend(record.decisions.take().into_iter().flat_map(|it| it.stand_ins));
-        let remains = search.in_copy(name, text, &inserted);
+        let remains = search.in_copy(original, text, &inserted);
         found.extend(remains.values.iter().chain(&remains.named).cloned());
         let has =
-            |row: &&&Row| remains.values.contains(&row.value) || remains.named.contains(&row.value);
+            |row: &&&Row| remains.values.iter().chain(&remains.named).any(|id| *id == row.id());
         record.open = lasting.iter().filter(has).map(|row| Row::clone(row)).collect();
-        // The context may show values that were removed.
-        record.open.iter_mut().for_each(|row| row.context.clear());
+        // The context and the original's name may show values that were removed.
+        for row in &mut record.open {
+            (row.context, row.place) = Default::default();
+        }
         let mut decisions = search.decisions(remains);
         decisions.undecided_others +=
             images.iter().filter(|row| row.context.starts_with(original.as_str())).count();
@@ -112,7 +122,7 @@ pub(super) fn record(
     })?;
     if copies.missing() > 0 {
         let is_absent =
-            |row: &&mut Row| row.is_open() && row.group().is_some() && !found.contains(&row.value);
+            |row: &&mut Row| row.is_open() && row.group().is_some() && !found.contains(&*row.id());
         plan.rows.iter_mut().filter(is_absent).for_each(|row| row.count = 0);
     }
     Ok(())

@@ -40,10 +40,10 @@ pub(super) struct Session {
     reader: SecondReader,
     budget: usize,
     /// Set once the server has failed, so that the other files do not wait for it too.
-    failure: Option<Unread>,
+    failure: Option<(Unread, Option<String>)>,
     pub(super) files: Vec<FileRead>,
     /// Whether a guess at the client is on the deny list.
-    pub(super) has_identified: bool,
+    has_identified: bool,
 }
 
 #[derive(Serialize)]
@@ -52,8 +52,13 @@ pub(super) struct FileRead {
     /// Only the terminal gets them, since JSON output is often saved.
     #[serde(skip)]
     clients: Vec<String>,
+    /// Whether the model gave a guess, right or wrong.
+    recognized: bool,
     passages: Vec<Passage>,
     not_read: Option<Unread>,
+    /// The provider's own message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    error: Option<String>,
 }
 
 impl Flags {
@@ -77,13 +82,13 @@ impl Flags {
 impl Session {
     pub(super) fn read(
         &mut self,
-        name: &str,
+        (name, original): (&str, &str),
         copy: &Transcript,
         listed: &NameCheck,
         has_open_name: bool,
     ) -> Result<(), Failure> {
-        let reading = match self.failure {
-            Some(cause) => Reading { unread: Some(cause), ..Reading::default() },
+        let reading = match self.failure.clone() {
+            Some((cause, error)) => Reading { unread: Some(cause), error, ..Reading::default() },
             None if has_open_name => {
                 Reading { unread: Some(Unread::ListedName), ..Reading::default() }
             }
@@ -91,11 +96,13 @@ impl Session {
                 block_on(async { Ok(self.reader.read(&copy.body, &mut self.budget, None).await) })?
             }
         };
-        self.failure = reading.outage();
-        let Reading { clients, passages, unread } = reading;
+        self.failure = reading.outage().map(|cause| (cause, reading.error.clone()));
+        let Reading { clients, mut passages, unread, error, .. } = reading;
+        passages.iter_mut().for_each(|it| original.clone_into(&mut it.original));
         self.has_identified |= clients.iter().any(|guess| listed.is_named_in(guess));
         let not_read = unread.or(copy.is_partial.then_some(Unread::NoText));
-        self.files.push(FileRead { file: name.to_owned(), clients, passages, not_read });
+        let (file, recognized) = (name.to_owned(), !clients.is_empty());
+        self.files.push(FileRead { file, clients, recognized, passages, not_read, error });
         Ok(())
     }
 
@@ -108,13 +115,25 @@ impl Session {
         }
     }
 
+    /// The copies for which the model gave a guess.
+    pub(super) fn recognized(&self) -> impl Iterator<Item = &str> {
+        self.files.iter().filter(|it| it.recognized).map(|it| it.file.as_str())
+    }
+
+    pub(super) fn has_recognized(&self) -> bool {
+        self.recognized().next().is_some()
+    }
+
     pub(super) fn has_read_all(&self) -> bool {
         !self.files.is_empty() && self.files.iter().all(|file| file.not_read.is_none())
     }
 
     pub(super) fn show(&self, output: &Output) {
         output.heading(format_args!("second reader at {}", self.reader.host()));
-        for FileRead { file, clients, passages, not_read } in &self.files {
+        if self.has_recognized() {
+            output.line("  It could still name your client. Decide about its passages in the plan, then run this again.");
+        }
+        for FileRead { file, clients, passages, not_read, error, .. } in &self.files {
             let file = printable(file);
             if !clients.is_empty() {
                 output.line(format_args!(
@@ -122,7 +141,7 @@ impl Session {
                     printable(&clients.join(" or "))
                 ));
             }
-            for Passage { quote, kind, reason, wording } in passages {
+            for Passage { quote, kind, reason, wording, .. } in passages {
                 output.line(format_args!(
                     "  {file}: “{}” {}. {}",
                     printable(quote),
@@ -134,8 +153,10 @@ impl Session {
                 }
             }
             if let Some(cause) = not_read {
+                let said =
+                    error.as_ref().map(|it| format!(": “{}”", printable(it))).unwrap_or_default();
                 output.caution(format_args!(
-                    "{file} was not read in full by the second reader: {cause}"
+                    "{file} was not read in full by the second reader: {cause}{said}"
                 ));
             }
         }
@@ -149,7 +170,7 @@ impl Session {
             && self.files.iter().all(|it| it.passages.is_empty() && it.clients.is_empty())
         {
             output.line(
-                "  It reported nothing in the copies. A model can miss things, so read the copies yourself too.",
+                "  It named no client, and reported nothing in the copies. A model can miss things, so read the copies yourself too.",
             );
         }
     }

@@ -83,6 +83,7 @@ pub async fn form(
         "POST /search" => format!("csrf_token={csrf}&words=kestrel"),
         "POST /holds/new" => "covers=program&matter=A+v.+B&authority=A+letter.".to_owned(),
         "POST /holds/{id}" => "do=release&reason=It+is+settled.".to_owned(),
+        "POST /review/{id}/approval" => format!("csrf_token={csrf}&version=0"),
         "POST /review/{id}" => {
             let Some((owner, work)) = world.work(caller, target) else { return String::new() };
             let leaves = work.leaves(server, owner).await;

@@ -69,7 +69,7 @@ pub fn form(route: &str, caller: &str, browser: Option<&Browser>) -> String {
         "POST /program/title" => "title=Pilot".to_owned(),
         "POST /program/join" => "program=pilot".to_owned(),
         "POST /program/sign-in" => "hours=".to_owned(),
-        "POST /program/decisions" => "required=false".to_owned(),
+        "POST /program/decisions" | "POST /program/approval" => "required=false".to_owned(),
         "POST /program/originals" => "allowed=true".to_owned(),
         "POST /program/agreement" => format!("text={}", AGREEMENT.replace(' ', "+")),
         "POST /program/release" => format!("version=page-{caller}&purpose=evaluation"),

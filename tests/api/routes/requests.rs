@@ -67,6 +67,9 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("PUT /api/v1/programs/{name}/sign-in", PROGRAMS),
     ("GET /api/v1/programs/{name}/decisions", PROGRAMS),
     ("PUT /api/v1/programs/{name}/decisions", PROGRAMS),
+    ("GET /api/v1/programs/{name}/approval", PROGRAMS),
+    ("PUT /api/v1/programs/{name}/approval", PROGRAMS),
+    ("GET /api/v1/programs/{name}/awaiting-approval", PROGRAMS),
     ("POST /api/v1/programs/{name}/releases", PROGRAMS),
     ("GET /api/v1/programs/{name}/releases", PROGRAMS),
     ("GET /api/v1/programs/{name}/releases/{version}", PROGRAMS),
@@ -183,6 +186,8 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/submissions/{id}/task-problems", WORK),
     ("GET /api/v1/submissions/{id}/decisions", WORK),
     ("POST /api/v1/submissions/{id}/decisions", WRITTEN),
+    ("GET /api/v1/submissions/{id}/approval", WORK),
+    ("POST /api/v1/submissions/{id}/approval", WORK),
     ("GET /api/v1/submissions/{id}/envelope", WORK),
     ("POST /api/v1/lifted-bans", LOG),
     ("GET /api/v1/organizations", LOG),
@@ -271,6 +276,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /review/next", LOG),
     ("GET /review/{id}", WORK),
     ("POST /review/{id}", WORK),
+    ("POST /review/{id}/approval", WORK),
     ("GET /review/{id}/both", WORK),
     ("GET /review/{id}/changes", WORK),
     ("GET /review/{id}/files/{sha256}", WORK),
@@ -329,6 +335,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /program/retention", LOG),
     ("POST /program/originals", LOG),
     ("POST /program/decisions", LOG),
+    ("POST /program/approval", LOG),
     ("POST /program/sign-in", LOG),
     ("POST /program/title", LOG),
     ("POST /program/join", LOG),
@@ -529,6 +536,14 @@ async fn program(world: &World, route: &str, target: &str, caller: &Caller) -> O
             let path = format!("/api/v1/programs/{}/decisions", World::program(target));
             server.put(path).json(&json!({ "required": false }))
         }
+        "GET /api/v1/programs/{name}/approval"
+        | "GET /api/v1/programs/{name}/awaiting-approval" => {
+            server.get(route["GET ".len()..].replace("{name}", World::program(target)))
+        }
+        "PUT /api/v1/programs/{name}/approval" => {
+            let path = format!("/api/v1/programs/{}/approval", World::program(target));
+            server.put(path).json(&json!({ "required": false }))
+        }
         "PUT /api/v1/programs/{name}/originals" => {
             let path = format!("/api/v1/programs/{}/originals", World::program(target));
             server.put(path).json(&json!({ "allowed": true }))
@@ -706,6 +721,10 @@ async fn submission(world: &World, route: &str, target: &str, caller: &Caller) -
         }
         "GET /api/v1/submissions/{id}/decisions" => {
             server.get(path(format!("/decisions{purpose}")))
+        }
+        "GET /api/v1/submissions/{id}/approval" => server.get(path(format!("/approval{purpose}"))),
+        "POST /api/v1/submissions/{id}/approval" => {
+            server.post(path("/approval".into())).json(&json!({ "version": 0 }))
         }
         "PUT /api/v1/submissions/{id}/end-client" => {
             server.put(path("/end-client".into())).json(&json!({ "end_client": "none" }))

@@ -41,6 +41,7 @@ fn passages_become_suggestions_and_those_that_stay_reach_the_reviewer() {
 
     browser.click("#reader-go");
     says(&site, &format!("It takes the client to be {GUESS}"));
+    says(&site, "It could still name your client");
     says(&site, "→ a food company");
     is_anonymized(&site);
     site.is_sound("submit-second-reader");
@@ -61,6 +62,9 @@ fn passages_become_suggestions_and_those_that_stay_reach_the_reviewer() {
     says(&site, "cures the milk for nine hours");
     assert!(!site.words().contains(GUESS));
     answer_all(&site);
+    go_to(&site, "check");
+    says(&site, "The second reader could still name your client");
+    says(&site, "stay in the copies without your decision: 2");
     let id = finish(&site);
     says(&site, "given to Lumen AI");
     assert!(scene.run("cara", &["custody", &id]).exits(DONE).stdout.contains("Lumen AI"));
@@ -68,6 +72,7 @@ fn passages_become_suggestions_and_those_that_stay_reach_the_reviewer() {
     let reviewer = Site::of(&scene);
     reviewer.sign_in(&format!("/review/{id}"), &scene.key("rosa"));
     for words in [
+        "could still name a client",
         "second reader quoted: 1",
         "cures the milk for nine hours",
         "Qualtrough",
@@ -131,6 +136,8 @@ fn a_program_that_requires_decisions_leads_to_each_and_a_kept_item_goes_once_it_
     assert!(browser.text(&format!("return {}.textContent", entry("Zorvatrix"))).contains('→'));
     browser.wait(keep_all);
     answer_all(&site);
+    go_to(&site, "check");
+    says(&site, "Nobody has checked whether facts");
     let id = finish(&site);
     let accepted = scene.run("rosa", &["review", &id, "--accept", "--yes"]).exits(DONE).json();
     let kept = accepted["decisions"].to_string();

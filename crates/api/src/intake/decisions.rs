@@ -46,6 +46,9 @@ pub struct FileDecisionsInfo {
     pub kept: Vec<String>,
     /// What the second reader read: `all`, `part`, `earlier-copy` or `nothing`.
     pub read: String,
+    /// Whether it gave a guess at the client of this very file, right or wrong. The guess is not kept.
+    #[serde(default)]
+    pub recognized: bool,
     /// What it quoted, as far as the file has it.
     pub passages: Vec<PassageInfo>,
 }
@@ -63,4 +66,39 @@ pub struct PassageInfo {
 pub struct DecisionsSetting {
     /// Whether work can be submitted and accepted only if nothing in it is undecided.
     pub required: bool,
+}
+
+/// A program's rule for work that the second reader recognized or did not read in full.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct ApprovalSetting {
+    /// Whether such work is cleared only after a legal officer's approval.
+    pub required: bool,
+}
+
+/// Whether the current version of a submission needs or has that approval.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[schema(as = WorkApprovalInfo)]
+pub struct ApprovalInfo {
+    /// The position of its redaction check in the log.
+    pub version: u64,
+    /// How many of its files the second reader recognized, and how many it did not read in full.
+    pub recognized: u64,
+    pub unread: u64,
+    /// The key ID of the officer who approved it. An approval by a key that has ended does not count.
+    pub approved_by: Option<String>,
+    pub is_waiting: bool,
+}
+
+/// An officer's approval.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[schema(as = WorkApprovalRequest)]
+pub struct ApprovalRequest {
+    /// The `version` that the officer looked at.
+    pub version: u64,
+}
+
+/// The accepted submissions that wait for approval.
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct AwaitingApproval {
+    pub submissions: Vec<uuid::Uuid>,
 }

@@ -36,6 +36,7 @@ pub(super) fn api() -> OpenApiRouter<AppState> {
         .merge(identity::sign_in_rule::routes())
         .merge(intake::submissions::routes())
         .merge(intake::decisions::routes())
+        .merge(intake::recognition::routes())
         .merge(intake::task::routes())
         .merge(clearance::routes())
         .merge(clearance::flags::routes())

@@ -39,7 +39,7 @@ impl Decisions {
         let is_part = |item: &String| {
             folded(item) == key || item.contains(' ') && key.contains(&folded(item))
         };
-        crate::second_reader::is_remainder(quote)
+        super::passages::quotes::remainder(quote).is_some()
             || quote.len() > Self::ITEM_BYTES_MAX
             || self.undecided.iter().chain(&self.kept).any(is_part)
     }
@@ -55,7 +55,7 @@ impl Decisions {
 #[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Remains {
-    /// The values of the rows that stay in it, the most telling first.
+    /// The IDs of the rows that stay in it, the most telling first.
     pub values: Vec<String>,
     /// The same for values that would tell what is on the deny list.
     pub named: Vec<String>,
@@ -69,7 +69,7 @@ pub struct RemainsSearch<'p> {
     automaton: Option<AhoCorasick>,
     /// Each row with whether it is a form of a name on the deny list.
     rows: Vec<(&'p Row, bool)>,
-    by_value: HashMap<&'p str, &'p Row>,
+    by_id: HashMap<String, &'p Row>,
 }
 
 impl<'p> RemainsSearch<'p> {
@@ -78,12 +78,14 @@ impl<'p> RemainsSearch<'p> {
     pub fn new(plan: &'p Plan, listed: &NameCheck) -> Self {
         let is_item = |row: &&Row| {
             let is_kept = row.group().is_none() && row.party.is_empty() && !row.stays_by_default();
-            row.action == Action::Keep && !row.kind.is_graphic() && (row.is_open() || is_kept)
+            let is_absent = row.kind.is_graphic() || row.is_passage() && row.count == 0;
+            row.action == Action::Keep && !is_absent && (row.is_open() || is_kept)
         };
         let mut rows = Vec::from_iter(plan.rows.iter().filter(is_item));
         // A kept passage must not fall off the end of its list, or it would count as undecided.
-        let kept_as =
-            |row: &Row| if row.value.contains(' ') { Group::Passage } else { Group::Other };
+        let kept_as = |row: &Row| {
+            if row.is_passage() || row.value.contains(' ') { Group::Passage } else { Group::Other }
+        };
         rows.sort_by_cached_key(|row| row.group().unwrap_or_else(|| kept_as(row)));
         let keys = Vec::from_iter(rows.iter().map(|row| folded(&row.value)));
         // A plan may be used again without its deny list.
@@ -92,15 +94,20 @@ impl<'p> RemainsSearch<'p> {
         };
         Self {
             automaton: fold::automaton(keys.iter().map(String::as_str)),
-            by_value: rows.iter().map(|row| (row.value.as_str(), *row)).collect(),
+            by_id: rows.iter().map(|row| (row.id().into_owned(), *row)).collect(),
             rows: rows.into_iter().map(|row| (row, is_named(row))).collect(),
         }
     }
 
-    /// `inserted` is what replaced values in this copy.
+    /// `copy` is the received text of the copy of `original`, and `inserted` is what replaced values in it.
     #[must_use]
-    pub fn in_copy(&self, name: &str, copy: &Transcript, inserted: &BTreeSet<String>) -> Remains {
-        let (texts, mut found) = ([name, &copy.body, &copy.rest], BTreeSet::new());
+    pub fn in_copy(
+        &self,
+        original: &str,
+        copy: &Transcript,
+        inserted: &BTreeSet<String>,
+    ) -> Remains {
+        let (texts, mut found) = ([&copy.body, &copy.rest], BTreeSet::new());
         for (automaton, text) in self.automaton.iter().flat_map(|it| texts.map(|text| (it, text))) {
             fold::search(automaton, text, |at, range| {
                 let is_cut = |outer: Option<char>, inner: Option<char>| {
@@ -118,7 +125,9 @@ impl<'p> RemainsSearch<'p> {
         }
         let of = |is_named: bool| {
             let rows = found.iter().map(|at| self.rows[*at]).filter(|row| row.1 == is_named);
-            rows.map(|(row, _)| row.value.clone()).collect()
+            rows.filter(|(row, _)| row.place().is_in(original))
+                .map(|(row, _)| row.id().into_owned())
+                .collect()
         };
         let is_there = |stand_in: &&String| {
             stand_in.len() <= Decisions::ITEM_BYTES_MAX
@@ -130,22 +139,25 @@ impl<'p> RemainsSearch<'p> {
 
     /// Whether a copy may still have a name of the deny list, and the contractor has not decided about it.
     #[must_use]
-    pub fn has_open_name(&self, name: &str, copy: &Transcript) -> bool {
-        self.in_copy(name, copy, &BTreeSet::new())
+    pub fn has_open_name(&self, original: &str, copy: &Transcript) -> bool {
+        self.in_copy(original, copy, &BTreeSet::new())
             .named
             .iter()
-            .any(|it| self.by_value[it.as_str()].is_open())
+            .any(|it| self.by_id[it.as_str()].is_open())
     }
 
     /// The decisions that the plan has about those rows.
     #[must_use]
     pub fn decisions(&self, remains: Remains) -> Decisions {
-        let is_open = |value: &String| self.by_value[value.as_str()].is_open();
+        let is_open = |value: &String| self.by_id[value.as_str()].is_open();
         let (open, kept): (Vec<String>, Vec<String>) =
             remains.values.into_iter().partition(is_open);
         let count = open.len() + remains.named.iter().filter(|it| is_open(it)).count();
-        let shown = |values: Vec<String>| {
-            let short = values.into_iter().filter(|it| it.len() <= Decisions::ITEM_BYTES_MAX);
+        let shown = |ids: Vec<String>| {
+            let short = ids
+                .iter()
+                .map(|id| self.by_id[id].value.clone())
+                .filter(|it| it.len() <= Decisions::ITEM_BYTES_MAX);
             Vec::from_iter(short.take(Decisions::ITEMS_MAX))
         };
         let undecided = shown(open);

@@ -75,7 +75,7 @@ pub(super) fn of(row: &Row, is_listed: bool, vocabulary: Vocabulary<'_>) -> Vec<
             forms.whole_name(is_listed);
         }
         EntityKind::Address => forms.address(),
-        EntityKind::Image | EntityKind::Area => {}
+        EntityKind::Image | EntityKind::Area | EntityKind::Passage => {}
         _ => forms.value(is_listed),
     }
     if row.action != Action::Keep {
@@ -199,7 +199,8 @@ impl<'r> Forms<'r> {
         let is_distinct = |(word, _): &(String, String)| {
             matches!(self.vocabulary.word(word), Word::Listed | Word::Unknown)
         };
-        let is_person = self.row.kind == EntityKind::Person;
+        // Whoever accepts a suggestion means it wherever it is capitalized.
+        let is_person = self.row.kind == EntityKind::Person && !self.row.is_accepted();
         let guard = match self.pairs.as_slice() {
             _ if is_listed => Guard::Term,
             [(word, _)] if !word.starts_with(char::is_uppercase) => Guard::Value,
@@ -406,7 +407,7 @@ impl<'r> Forms<'r> {
         let key = folded(&value);
         let is_handle = self.row.kind == EntityKind::Identifier
             && key.len() >= 4
-            && key.chars().all(char::is_alphabetic);
+            && key.matches(char::is_alphabetic).count() >= 2;
         let is_short =
             key.chars().count() < DISTINCT_FROM && !is_handle && !value.contains(['@', '.', ':']);
         let guard = match self.row.kind {

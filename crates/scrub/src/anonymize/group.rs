@@ -12,6 +12,8 @@ use crate::fold::folded;
 pub enum Group {
     /// A form of a listed name that the finished copy still has.
     Named,
+    /// Text that the finished copy still has, although the contractor decided to replace or redact it.
+    Unapplied,
     /// A passage that the second reader quoted.
     Passage,
     /// A possible person.
@@ -32,6 +34,8 @@ pub enum Group {
     Phrase,
     /// A rare word in lower case.
     Word,
+    /// A value of a column that has many.
+    Column,
     /// Any other suggestion.
     Other,
     /// A sum, share or quantity. It needs no decision.
@@ -41,8 +45,9 @@ pub enum Group {
 }
 
 impl Group {
-    const ALL: [Self; 14] = [
+    const ALL: [Self; 16] = [
         Self::Named,
+        Self::Unapplied,
         Self::Passage,
         Self::Person,
         Self::Name,
@@ -53,6 +58,7 @@ impl Group {
         Self::Place,
         Self::Phrase,
         Self::Word,
+        Self::Column,
         Self::Other,
         Self::Amount,
         Self::Date,
@@ -63,6 +69,7 @@ impl Group {
     pub const fn reason(self) -> &'static str {
         match self {
             Self::Named => "A listed name is still in the copy",
+            Self::Unapplied => "A decision did not take effect",
             Self::Passage => "Quoted by the second reader",
             Self::Person => "May be a person",
             Self::Name => "May be an organization, a product or a code name",
@@ -73,6 +80,7 @@ impl Group {
             Self::Place => "A place",
             Self::Phrase => "Capitalized like a name",
             Self::Word => "A rare word",
+            Self::Column => "A column with many unusual values",
             Self::Other => "May identify someone",
             Self::Amount => "An amount; it may identify the client",
             Self::Date => "A date; it may identify the client",
@@ -98,6 +106,7 @@ impl Row {
         }
         let named = Group::ALL.into_iter().find(|group| self.reason.starts_with(group.reason()));
         match self.is_suggestion {
+            true if !self.column.is_empty() => Some(Group::Column),
             true => Some(named.filter(|it| !it.is_fact()).unwrap_or(Group::Other)),
             false => named.filter(|group| group.is_fact()),
         }
@@ -113,8 +122,15 @@ impl Row {
     pub(super) fn is_kept_item(&self) -> bool {
         let mut groups = Group::ALL.into_iter().filter(|group| *group > Group::Passage);
         self.action == Action::Keep
+            && !self.is_passage()
             && !self.is_suggestion
             && groups.any(|group| self.reason.starts_with(group.reason()))
+    }
+
+    /// Whether it was a suggestion, and the contractor has decided that it goes.
+    pub(super) fn is_accepted(&self) -> bool {
+        self.action != Action::Keep
+            && Group::ALL.iter().any(|it| self.reason.starts_with(it.reason()))
     }
 
     /// Whether the anonymizer keeps it without asking, as it does a public body.
@@ -136,7 +152,12 @@ impl Plan {
     /// Adds a suggestion of an earlier plan, unless the contractor has decided about its value in this one.
     #[doc(hidden)]
     pub fn suggest_again(&mut self, earlier: &Row) {
-        match self.rows.iter_mut().find(|row| folded(&row.value) == folded(&earlier.value)) {
+        let is_same = |row: &&mut Row| {
+            folded(&row.value) == folded(&earlier.value)
+                && (row.is_passage() == earlier.is_passage()
+                    || row.group().is_none() && !row.stays_by_default())
+        };
+        match self.rows.iter_mut().find(is_same) {
             Some(row) if row.group() > earlier.group() || row.stays_by_default() => {
                 *row = earlier.clone()
             }

@@ -15,12 +15,14 @@ mod group;
 mod guard;
 mod named;
 mod parties;
+pub(crate) mod passages;
 pub(crate) mod pictures;
 mod plan;
 mod probe;
 mod remaining;
 mod replacer;
 pub(crate) mod stand_in;
+mod stripped;
 mod survey;
 mod table;
 mod variants;
@@ -33,11 +35,13 @@ pub(crate) use area::PlannedArea;
 #[doc(hidden)]
 pub use decisions::{Decisions, Remains, RemainsSearch};
 pub(crate) use edit::Edit;
-pub(crate) use evidence::Evidence;
+pub(crate) use evidence::{Columns, Evidence};
 #[doc(hidden)]
 pub use group::Group;
 #[doc(hidden)]
 pub use named::{NameCheck, PartyNames};
+#[doc(hidden)]
+pub use passages::DecisionCheck;
 pub use plan::{Action, EntityKind, Kept, Plan, PlanError, Row};
 pub(crate) use probe::Probe;
 pub(crate) use replacer::Replacer;

@@ -22,7 +22,7 @@ use crate::fold::{self, Spelling, folded};
 use crate::read::escapes;
 use crate::scan::Scanner;
 use crate::transcript::Transcript;
-use crate::{english, frequency};
+use crate::{english, frequency, received};
 
 /// Most text of one copy that is searched.
 const TEXT_BYTES_MAX: usize = 64 << 20;
@@ -135,6 +135,8 @@ impl PartyNames {
 
     /// Calls `found` with each occurrence in a file, and the text that it is in.
     fn search_file(&self, name: &str, file: &Transcript, mut found: impl FnMut(&str, Named<'_>)) {
+        // A received text begins with the file's name.
+        let name = if file.body.starts_with(received::OPEN) { "" } else { name };
         for text in [name, &file.body, &file.rest] {
             let decoded = [escapes::address_view(text), escapes::view(text)];
             let decoded = decoded.iter().flatten().map(|view| view.text.as_str());
@@ -298,7 +300,7 @@ impl Key {
         let start = near + before.trim_end_matches(is_part).len();
         let end = far - after.trim_start_matches(is_part).len();
         let is_scattered = matched.chars().count() > 2 * self.letters + 24
-            || self.letters <= AT_EDGE_FROM
+            || (self.letters <= AT_EDGE_FROM || self.strength == Strength::Variant)
                 && !self.text.contains(' ')
                 && matched.contains(char::is_whitespace);
         if is_scattered
@@ -317,7 +319,10 @@ impl Key {
             && (end == range.end
                 || matched.ends_with(char::is_lowercase) && after.starts_with(char::is_uppercase));
         if (start..end) == range || is_unspaced_script || is_camel_case {
-            let is_name = !matched.starts_with(char::is_lowercase) || matched == self.text;
+            // In the name of a file, case means nothing.
+            let is_name = !matched.starts_with(char::is_lowercase)
+                || matched == self.text
+                || self.letters >= AT_EDGE_FROM && received::is_in_name(text, range.start);
             let is_joined = self.text.contains(' ') && !matched.contains(char::is_whitespace);
             let is_certain = match self.strength {
                 Strength::Distinctive => true,
@@ -363,13 +368,13 @@ impl Scanner {
         PartyNames::new(names.map(|name| (name, None)), Vocabulary(self.rules.detector.lexicon()))
     }
 
-    /// The text of a copy, read without rules and without OCR.
+    /// The text of a copy as its recipient reads it, without rules and without OCR.
     #[doc(hidden)]
     #[must_use]
     pub fn text_of_copy(&self, name: &str, bytes: &[u8]) -> Transcript {
         let nothing = Replacer::new(Vec::new(), self).map(|it| Probe::verifying(Arc::new(it)));
         let reader = nothing.map_or_else(|_| self.clone(), |probe| self.probing(probe));
-        Self { ocr: None, ..reader }.transcribe(name, bytes, TEXT_BYTES_MAX)
+        Self { ocr: None, ..reader }.received_text(name, bytes, TEXT_BYTES_MAX)
     }
 
     /// Prepares to search finished copies for the names on the deny list, except those that the plan keeps.
@@ -379,6 +384,7 @@ impl Scanner {
         let is_kept = |term: &str| {
             plan.rows.iter().any(|row| {
                 row.value == term
+                    && !row.is_passage()
                     && row.action == Action::Keep
                     && !row.is_suggestion
                     && !row.stays_by_default()
@@ -445,11 +451,13 @@ impl NameCheck {
     /// Adds a suggestion for each form that was found, unless the contractor has decided to keep it.
     pub fn finish(self, plan: &mut Plan) {
         let is_same = |row: &Row, value: &str| {
-            row.action == Action::Keep && folded(&row.value) == folded(value)
+            row.action == Action::Keep && !row.is_passage() && folded(&row.value) == folded(value)
         };
         for mut found in self.found.into_values() {
             // One value cannot have two actions, so what stays despite its row is listed with its surroundings.
-            if plan.rows.iter().any(|row| row.value == found.value && row.action != Action::Keep) {
+            if plan.rows.iter().any(|row| {
+                row.value == found.value && row.action != Action::Keep && !row.is_passage()
+            }) {
                 found.value = match found.context == found.value {
                     true => format!("{}.", found.value),
                     false => found.context.clone(),

@@ -27,11 +27,13 @@ impl Plan {
         }
     }
 
-    /// The rows that occur in the files and wait for a decision, most telling first.
+    /// The rows that occur in the files and wait for a decision, most telling first. One row stands for each column.
     #[must_use]
     pub fn suggestions(&self) -> Vec<&Row> {
         let mut open: Vec<&Row> =
             self.rows.iter().filter(|row| row.is_open() && row.count > 0).collect();
+        let mut columns = std::collections::HashSet::new();
+        open.retain(|row| row.column.is_empty() || columns.insert(&row.column));
         // Within a group, the plan has the rarest first.
         open.sort_by_cached_key(|row| row.group().unwrap_or(super::Group::Other));
         open
@@ -62,13 +64,20 @@ pub struct Row {
     /// Whether it is kept only because nobody has decided yet.
     #[serde(default)]
     pub is_suggestion: bool,
+    /// For a passage: the name of its original, and the words before and after it, with `|` between them. If it is empty, the
+    /// passage is replaced everywhere.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub place: String,
+    /// The column of a table whose suggestions are decided together with this one; empty if there is none.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub column: String,
 }
 
 impl Row {
     /// A value to be replaced.
     #[must_use]
     pub fn new(kind: EntityKind, value: impl Into<String>) -> Self {
-        let [stand_in, reason, context, party] = [const { String::new() }; 4];
+        let [stand_in, reason, context, party, place, column] = [const { String::new() }; 6];
         Self {
             kind,
             value: value.into(),
@@ -79,10 +88,12 @@ impl Row {
             context,
             party,
             is_suggestion: false,
+            place,
+            column,
         }
     }
 
-    pub(super) fn suggested(self, reason: &str) -> Self {
+    pub(crate) fn suggested(self, reason: &str) -> Self {
         Self { action: Action::Keep, reason: reason.to_owned(), is_suggestion: true, ..self }
     }
 
@@ -114,6 +125,9 @@ impl Row {
                 Err(
                     "an area needs a file's ID, a page and four edges from 0 to 1; draw it in the browser",
                 )
+            }
+            _ if !self.place.is_empty() && self.kind != EntityKind::Passage => {
+                Err("only a passage has a place; empty the place, or change the kind to passage")
             }
             Action::Keep if self.reason.trim().is_empty() => Err("give a reason for keeping it"),
             Action::Replace if self.stand_in.contains(is_markup) => {
@@ -160,10 +174,12 @@ pub enum EntityKind {
     Image,
     /// A box on a PDF page or an image. What it covers is removed.
     Area,
+    /// Words of a copy, which may include stand-ins. They are replaced in their place only.
+    Passage,
 }
 
 impl EntityKind {
-    pub(super) const ALL: [Self; 13] = [
+    pub(super) const ALL: [Self; 14] = [
         Self::Person,
         Self::Organization,
         Self::Term,
@@ -177,6 +193,7 @@ impl EntityKind {
         Self::Place,
         Self::Image,
         Self::Area,
+        Self::Passage,
     ];
 
     /// Its name in a plan file.
@@ -196,6 +213,7 @@ impl EntityKind {
             Self::Place => "place",
             Self::Image => "image",
             Self::Area => "area",
+            Self::Passage => "passage",
         }
     }
 
@@ -204,7 +222,7 @@ impl EntityKind {
         matches!(self, Self::Image | Self::Area)
     }
 
-    pub(super) const fn is_name(self) -> bool {
+    pub(crate) const fn is_name(self) -> bool {
         matches!(self, Self::Person | Self::Organization | Self::Place)
     }
 }

@@ -8,8 +8,10 @@ use aho_corasick::{AhoCorasick, AhoCorasickKind};
 
 use super::area::PlannedArea;
 use super::edit::Edit;
+use super::evidence::is_month_of_date;
 use super::forms::{self, Form, Pattern};
 use super::guard::{Around, Guard, crosses_cells};
+use super::passages::Spots;
 use super::plan::{Action, EntityKind, Plan, PlanError, ROWS_MAX, Row};
 use super::vocabulary::{Vocabulary, cased};
 use crate::detect::deny_list::is_across_words;
@@ -35,6 +37,8 @@ pub(crate) struct Replacer {
     /// Each box with its row.
     areas: Vec<(usize, PlannedArea)>,
     allowance: Option<std::sync::Arc<super::Allowance>>,
+    /// Set to replace these passages, and nothing else.
+    spots: Option<Spots>,
 }
 
 /// One spelling of a form.
@@ -70,15 +74,18 @@ impl Replacer {
             {
                 return Err(refuse(at, "the stand-in is empty"));
             }
-            let (first, action) = *actions.entry(&row.value).or_insert((at, row.action));
+            let (first, action) = *actions.entry(row.id()).or_insert((at, row.action));
             if action != row.action {
                 let problem = format!("row {} has the same value with another action", first + 2);
                 return Err(refuse(at, &problem));
             }
         }
         let replacer = Self::new(plan.rows.clone(), scanner)?;
-        for (at, row) in
-            plan.rows.iter().enumerate().filter(|(_, row)| row.action == Action::Replace)
+        for (at, row) in plan
+            .rows
+            .iter()
+            .enumerate()
+            .filter(|(_, row)| row.action == Action::Replace && !row.is_passage())
         {
             if let Some(other) = replacer.first_in(&row.stand_in) {
                 let problem =
@@ -145,7 +152,50 @@ impl Replacer {
             exact,
             exact_forms,
             allowance: scanner.allowance.clone(),
+            spots: None,
         })
+    }
+
+    /// A replacer of some passages of this plan.
+    pub(crate) fn rewording(&self, spots: Spots, scanner: &Scanner) -> Result<Self, PlanError> {
+        Ok(Self { rows: self.rows.clone(), spots: Some(spots), ..Self::new(Vec::new(), scanner)? })
+    }
+
+    /// The passages that are to go in the copy of an original.
+    pub(crate) fn passages_in(&self, original: &str) -> Vec<usize> {
+        let goes = |row: &Row| {
+            row.is_passage() && row.action != Action::Keep && row.place().is_in(original)
+        };
+        (0..self.rows.len()).filter(|at| goes(&self.rows[*at])).collect()
+    }
+
+    /// Where a copy's text still has a term or an accepted suggestion, with its row.
+    pub(super) fn leftovers(&self, text: &str) -> Vec<(Range<usize>, usize)> {
+        let is_decision = |row: &Row| {
+            !row.is_passage()
+                && (row.is_accepted() || row.kind == EntityKind::Term && row.action != Action::Keep)
+        };
+        if !self.rows.iter().any(is_decision) {
+            return Vec::new();
+        }
+        let mut found = self.matches(text);
+        // Words that meet only at the edges of two cells or paragraphs are no name.
+        found.retain(|it| {
+            let (row, matched) = (&self.rows[it.row], &text[it.range.clone()]);
+            is_decision(row)
+                && self.forms[it.form].1.is_whole
+                && !matched.contains('\t')
+                && (!matched.contains('\n') || row.kind == EntityKind::Term && row.party.is_empty())
+        });
+        found.into_iter().map(|it| (it.range, it.row)).collect()
+    }
+
+    /// Whether a number may have to be replaced by how its cell displays it.
+    pub(crate) fn has_displayed_numbers(&self) -> bool {
+        let is_figure =
+            |row: &Row| row.kind == EntityKind::Term && row.value.contains(char::is_numeric);
+        self.spots.is_some()
+            || self.rows.iter().any(|row| row.action != Action::Keep && is_figure(row))
     }
 
     /// The row of the first value in a text that must not stay.
@@ -203,7 +253,8 @@ impl Replacer {
                 || (kind.is_name() || *kind == EntityKind::Term)
                     && Around::of(text, range.clone()).is_in_amount()
                     && !value.contains(['$', '€', '£', '¥'])
-                    && self.rows[*row].quoted_as().is_none();
+                    && self.rows[*row].quoted_as().is_none()
+                || kind.is_name() && *guard != Guard::Term && is_month_of_date(text, &range);
             if !is_coincidence
                 && !is_possessive
                 && guard.allows(text, range.clone())
@@ -227,6 +278,7 @@ impl Replacer {
         });
         all.retain(is_candidate);
         self.drop_shields(&mut all);
+        self.drop_joined(text, &mut all);
         let is_spelled_otherwise = |it: &Match| match &self.forms[it.form].1.pattern {
             Pattern::Exact(value, _) => *value != text[it.range.clone()],
             _ => true,
@@ -240,6 +292,27 @@ impl Replacer {
             }
         }
         chosen.into_values().collect()
+    }
+
+    /// A name that an address joins to another word, as in `acmeproject`, leaves `Acme Project` to the name's own row.
+    fn drop_joined(&self, text: &str, all: &mut Vec<Match>) {
+        let is_joined = |it: &Match| {
+            let Row { kind, party, value, .. } = &self.rows[it.row];
+            *kind == EntityKind::Term
+                && !party.is_empty()
+                && !value.contains(' ')
+                && text[it.range.clone()].contains(' ')
+        };
+        if all.iter().any(is_joined) {
+            let others =
+                all.iter().filter(|it| !is_joined(it) && self.rows[it.row].action != Action::Keep);
+            let edges = std::collections::HashSet::<usize>::from_iter(
+                others.flat_map(|it| [it.range.start, it.range.end]),
+            );
+            all.retain(|it| {
+                !is_joined(it) || !edges.contains(&it.range.start) && !edges.contains(&it.range.end)
+            });
+        }
     }
 
     /// A kept value protects the text inside it only if someone decided so, and never a value that reaches beyond it.
@@ -292,6 +365,9 @@ impl Replacer {
 
     /// The edits for a text, in order and disjoint.
     pub(crate) fn find(&self, text: &str) -> Vec<Edit> {
+        if let Some(spots) = &self.spots {
+            return spots.find(text);
+        }
         let edits = self.edits(text, self.matches(text));
         let Some(view) = crate::read::escapes::address_view(text) else { return edits };
         let decoded = self.edits(&view.text, self.matches(&view.text));
@@ -303,6 +379,9 @@ impl Replacer {
     /// The same for source code. Outside of strings and comments, a name changes only in ways that do not depend on its
     /// surroundings, so that all uses of an identifier stay alike.
     pub(crate) fn find_in_code(&self, text: &str) -> Vec<Edit> {
+        if self.spots.is_some() {
+            return self.find(text);
+        }
         let literals = super::code::literals(text);
         let is_literal = |at: usize| {
             literals

@@ -11,18 +11,17 @@ use super::evidence::{Evidence, Seen};
 use super::forms::DISTINCT_FROM;
 use super::group::{DEPENDENCY, Group};
 use super::parties::Parties;
-use super::pictures;
 use super::plan::{Action, EntityKind, Kept, Plan, PlanError, Row};
 use super::probe::Probe;
 use super::remaining::{self, Remaining};
 use super::replacer::Replacer;
 use super::stand_in::StandIns;
+use super::stripped::Stripper;
 use super::verdict::Judge;
 use super::vocabulary::Vocabulary;
 use crate::finding::{Category, Channel, Finding, Location, Severity};
 use crate::fold::{self, folded};
 use crate::input::{Content, File, units};
-use crate::kind::Kind;
 use crate::limits::Limits;
 use crate::repeats::share_ids;
 use crate::report::Report;
@@ -42,6 +41,8 @@ pub struct Survey {
     pub languages: Vec<&'static str>,
     /// Unusual words and numbers for which the plan had no room.
     pub unlisted: usize,
+    /// The names on the deny list that occur in no form.
+    pub not_found: Vec<String>,
     pub(crate) places: Places,
 }
 
@@ -50,6 +51,9 @@ type Places = HashMap<String, Vec<Location>>;
 
 /// Most places that are noted for one value.
 const PLACES_MAX: usize = 6;
+
+/// So many suggestions of one column are listed as one.
+const COLUMN_FROM: usize = 8;
 
 /// Most occurrences in one file that are planned for. The scan of the copy reports any beyond.
 const FINDINGS_MAX: usize = 500_000;
@@ -92,7 +96,8 @@ impl Scanner {
         let scanner =
             self.clone().with_limits(Limits { findings_max: FINDINGS_MAX, ..self.limits });
         let vocabulary = Vocabulary(self.rules.detector.lexicon());
-        let (seen, names) = scanner.evidence_in(files());
+        let stripper = Stripper::new(self)?;
+        let (seen, names) = scanner.evidence_in(stripper.files(files()));
         let terms = self.deny_list.iter().flat_map(|list| list.terms_with_roles()).collect();
         let judge = Judge::new(&seen, vocabulary, terms, &names);
         let mut rows = plan.rows;
@@ -100,6 +105,10 @@ impl Scanner {
             // Plans of earlier releases kept all but four guesses for this reason.
             let was_capped = row.action == Action::Keep && row.reason == "A weak guess";
             row.is_suggestion = row.is_open() || was_capped;
+            // They also had terms for the second reader's passages.
+            if row.group() == Some(Group::Passage) {
+                row.kind = EntityKind::Passage;
+            }
         }
         // A decision to keep an item was made without knowing that the name in it would be listed.
         let listed = self.party_names(self.deny_list.iter().flat_map(|list| list.terms()));
@@ -118,23 +127,9 @@ impl Scanner {
         let must_go = |value: &str| values.contains(value) || going.first_in(value).is_some();
         added.retain(|row| row.action != Action::Keep || !must_go(&row.value));
         let is_dependency = |row: &Row| seen.imports.contains(&row.value);
-        // Removing a word from a passage does not decide about the rest of it.
-        for passage in
-            rows.iter().filter(|row| row.group() == Some(Group::Passage) && must_go(&row.value))
-        {
-            let rest = going.rest_of(&passage.value).into_iter().max_by_key(|part| part.len());
-            let is_new = |part: &&str| {
-                rows.iter().chain(&added).all(|row| folded(&row.value) != folded(part))
-            };
-            if let Some(rest) = rest.filter(|part| part.contains(' ')).filter(is_new) {
-                added.push(Row {
-                    value: rest.to_owned(),
-                    stand_in: String::new(),
-                    ..passage.clone()
-                });
-            }
-        }
-        rows.retain(|row| row.group().is_none() || is_dependency(row) || !must_go(&row.value));
+        rows.retain(|row| {
+            row.group().is_none() || row.is_passage() || is_dependency(row) || !must_go(&row.value)
+        });
         let planned: HashSet<&str> =
             rows.iter().chain(&added).map(|row| row.value.as_str()).collect();
         let is_foreign = |name: &&String| {
@@ -158,7 +153,7 @@ impl Scanner {
         let known = rows.len();
         rows.extend(added.into_iter().chain(dependencies));
 
-        let places = scanner.count(&mut rows, files())?;
+        let places = scanner.count(&mut rows, stripper.files(files()))?;
         let mut added = rows.split_off(known);
         // A rule may know a short number by a label that the matcher lacks. It must not drop out of the plan unasked.
         for row in added.iter_mut().filter(|row| {
@@ -175,8 +170,17 @@ impl Scanner {
                 };
             }
         }
+        let found = rows.iter().chain(&added).filter(|row| row.count > 0);
+        let found: HashSet<String> =
+            found.flat_map(|row| [&row.value, &row.party]).map(|it| folded(it)).collect();
+        let terms = self.deny_list.iter().flat_map(|list| list.terms());
+        let not_found = terms.filter(|term| {
+            !found.contains(&folded(term)) && seen.named.iter().all(|it| it.2 != *term)
+        });
+        let not_found = not_found.map(str::to_owned).collect();
         added.retain(|row| row.count > 0);
         name_parties(&rows, &mut added);
+        join_columns(&seen, &rows, &mut added);
         rows.append(&mut added);
         let going = Arc::new(self.going(rows.iter())?);
         let has_other_stand_ins = seen.stand_ins.iter().any(|word| {
@@ -187,7 +191,7 @@ impl Scanner {
         let illustrated = if seen.illustrated.is_empty() { Vec::new() } else { files() };
         let thumbnails = self.plan_pictures(&mut rows, going, illustrated, &seen.illustrated);
         let (plan, languages) = (Plan { rows }, seen.other_languages());
-        Ok(Survey { plan, thumbnails, has_other_stand_ins, languages, unlisted, places })
+        Ok(Survey { plan, thumbnails, has_other_stand_ins, languages, unlisted, not_found, places })
     }
 
     pub(super) fn load(&self, file: File<'_>) -> Option<(String, Vec<u8>)> {
@@ -227,7 +231,8 @@ impl Scanner {
     fn count(&self, rows: &mut [Row], files: Vec<File<'_>>) -> Result<Places, PlanError> {
         let mut places = Places::new();
         let probe = Probe::counting(Arc::new(Replacer::new(rows.to_vec(), self)?));
-        rows.iter_mut().for_each(|row| row.count = 0);
+        // Passages are counted in the finished copies.
+        rows.iter_mut().filter(|row| !row.is_passage()).for_each(|row| row.count = 0);
         let listed: HashSet<&str> = self.deny_list.iter().flat_map(|list| list.terms()).collect();
         self.probing(Arc::clone(&probe)).each_value(files, |finding, value| {
             let at = value.parse::<usize>().ok().filter(|_| finding.rule == Probe::RULE);
@@ -298,7 +303,12 @@ impl Scanner {
                 let value = values.get(&finding.id).filter(|_| is_entity)?;
                 let by_words =
                     || row_of_name(value, &rows).filter(|_| finding.severity < Severity::High);
-                let row = rows.get(&folded(value)).copied().or_else(by_words)?;
+                let by_login = || {
+                    let at = *rows.get(&folded(value.split_once('@')?.0))?;
+                    (plan.rows[at].value.ends_with('@') && value.starts_with(&plan.rows[at].value))
+                        .then_some(at)
+                };
+                let row = rows.get(&folded(value)).copied().or_else(by_words).or_else(by_login)?;
                 if plan.rows[row].group().is_some() && finding.severity >= Severity::High {
                     return None;
                 }
@@ -318,40 +328,26 @@ impl Scanner {
     }
 }
 
-/// Nobody needs to decide about what every copy loses anyway, such as a document's author, nor about a guess in its markup.
+/// Nobody needs to decide about a guess in a file's markup, where fonts and styles are named after people.
 fn is_counted(row: &Row, is_listed: bool, location: &Location) -> bool {
-    let kind = location.path.last().and_then(|name| Kind::promised_by(name));
-    let is_image = |name: &String| {
-        name.starts_with("page ")
-            || Kind::promised_by(name).is_some_and(|it| it != Kind::Pdf && pictures::may_be_in(it))
-    };
-    let is_picture = location.path.last().is_some_and(is_image);
-    let is_document =
-        matches!(kind, Some(Kind::Docx | Kind::Xlsx | Kind::Pptx | Kind::Pdf | Kind::OpenDocument))
-            || location.path.last().is_some_and(|name| {
-                [".docx", ".xlsx", ".pptx", ".odt", ".ods", ".odp"]
-                    .iter()
-                    .any(|end| name.to_lowercase().ends_with(end))
-            });
-    match location.channel {
-        _ if location.path.iter().any(|name| {
-            name.starts_with("docProps/thumbnail") || name.starts_with("Thumbnails/")
-        }) =>
-        {
-            false
+    location.channel != Channel::OtherPart
+        || row.action != Action::Keep && (row.kind != EntityKind::Person || is_listed)
+}
+
+/// Makes one decision of the suggestions that a column has, if they are many.
+fn join_columns(seen: &Seen, known: &[Row], added: &mut [Row]) {
+    let mut columns: BTreeMap<&str, Vec<&mut Row>> = BTreeMap::new();
+    for row in added.iter_mut().filter(|row| row.is_open() && row.reason != DEPENDENCY) {
+        if let Some(column) = seen.column_of(&row.value) {
+            columns.entry(column).or_default().push(row);
         }
-        // The one property that a copy keeps.
-        Channel::Property if is_listed && location.field.as_deref() == Some("Application") => true,
-        Channel::Author
-        | Channel::Comment
-        | Channel::CustomXml
-        | Channel::Template
-        | Channel::Property
-        | Channel::Metadata => location.commit.is_some() || !is_document && !is_picture,
-        // Fonts and styles are named after people.
-        Channel::OtherPart if is_document && row.kind == EntityKind::Person && !is_listed => false,
-        Channel::OtherPart => !is_document && !is_picture || row.action != Action::Keep,
-        _ => true,
+    }
+    let open: HashSet<&str> =
+        known.iter().filter(|row| row.is_open()).map(|row| row.column.as_str()).collect();
+    for (column, rows) in columns {
+        if rows.len() >= COLUMN_FROM || open.contains(column) {
+            rows.into_iter().for_each(|row| column.clone_into(&mut row.column));
+        }
     }
 }
 

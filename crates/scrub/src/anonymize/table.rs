@@ -7,11 +7,14 @@ use csv::{ReaderBuilder, StringRecord, Writer};
 use super::plan::{Action, EntityKind, Plan, PlanError, ROWS_MAX, Row};
 use crate::fold::folded;
 
-const COLUMNS: [&str; 8] =
-    ["kind", "value", "count", "action", "stand-in", "reason", "context", "party"];
+/// The last two are written only if a row has them.
+const COLUMNS: [&str; 10] = [
+    "kind", "value", "count", "action", "stand-in", "reason", "context", "party", "place", "column",
+];
 
-/// The action of a row that follows its party's main row, and that of a suggestion.
+/// The actions of a row that follows its party's main row or its column's first row, and that of a suggestion.
 const AS_PARTY: &str = "as party";
+const AS_COLUMN: &str = "as column";
 const SUGGEST: &str = "suggest";
 
 /// Bytes at the start of a file that tell a plan.
@@ -23,25 +26,36 @@ impl Plan {
     pub fn to_csv(&self) -> Vec<u8> {
         let mut writer = Writer::from_writer("\u{feff}".as_bytes().to_vec());
         // Writing to memory does not fail.
-        let _ = writer.write_record(COLUMNS);
-        let main = main_rows(&self.rows);
+        let has_more = self.rows.iter().any(|row| !row.place.is_empty() || !row.column.is_empty());
+        let width = COLUMNS.len() - if has_more { 0 } else { 2 };
+        let _ = writer.write_record(&COLUMNS[..width]);
+        let (main, mut firsts) = (main_rows(&self.rows), HashMap::new());
         for row in &self.rows {
             let follows = |main: &&Row| !row.is_main() && main.action == row.action;
+            let first: &Row = firsts.entry(&row.column).or_insert(row);
+            let is_like_first = !row.column.is_empty()
+                && !std::ptr::eq(first, row)
+                && (first.action, first.is_open()) == (row.action, row.is_open());
             let action = match main.get(row.party.as_str()).copied().filter(follows) {
+                _ if is_like_first => AS_COLUMN,
                 _ if row.is_open() => SUGGEST,
                 Some(_) => AS_PARTY,
                 None => row.action.as_str(),
             };
-            let _ = writer.write_record([
-                row.kind.as_str().to_owned(),
-                as_text(&row.value),
-                row.count.to_string(),
-                action.to_owned(),
-                as_text(&row.stand_in),
-                as_text(&row.reason),
-                as_text(&row.context),
-                as_text(&row.party),
-            ]);
+            let _ = writer.write_record(
+                &[
+                    row.kind.as_str().to_owned(),
+                    as_text(&row.value),
+                    row.count.to_string(),
+                    action.to_owned(),
+                    as_text(&row.stand_in),
+                    as_text(&row.reason),
+                    as_text(&row.context),
+                    as_text(&row.party),
+                    as_text(&row.place),
+                    as_text(&row.column),
+                ][..width],
+            );
         }
         writer.into_inner().unwrap_or_default()
     }
@@ -56,7 +70,8 @@ impl Plan {
         let (table, delimiter, columns) = header(&text).ok_or(PlanError::Header)?;
         let mut builder = ReaderBuilder::new();
         let mut reader = builder.delimiter(delimiter).flexible(true).from_reader(table.as_bytes());
-        let (mut rows, mut followers) = (Vec::new(), Vec::new());
+        let (mut rows, mut followers, mut of_columns) = (Vec::new(), Vec::new(), Vec::new());
+        let mut firsts = HashMap::new();
         for (at, record) in reader.records().enumerate() {
             let refuse = |problem| PlanError::Row { row: at + 2, problem };
             let record = record.map_err(|error| refuse(error.to_string()))?;
@@ -67,8 +82,26 @@ impl Plan {
                 return Err(PlanError::TooLarge);
             }
             let (row, follows) = row(&record, &columns).map_err(refuse)?;
-            followers.extend(follows.then_some((at, rows.len())));
+            match follows {
+                Some(AS_PARTY) => followers.push((at, rows.len())),
+                Some(_) => of_columns.push((at, rows.len())),
+                None => _ = firsts.entry(row.column.clone()).or_insert(rows.len()),
+            }
             rows.push(row);
+        }
+        for (line, at) in of_columns {
+            let Some(first) = firsts.get(&rows[at].column).filter(|_| !rows[at].column.is_empty())
+            else {
+                let problem =
+                    "no row of its column has an action of its own; give this row one".into();
+                return Err(PlanError::Row { row: line + 2, problem });
+            };
+            let Row { action, is_suggestion, reason, .. } = rows[*first].clone();
+            let row = &mut rows[at];
+            (row.action, row.is_suggestion) = (action, is_suggestion);
+            if row.reason.is_empty() {
+                row.reason = reason;
+            }
         }
         merge_parties(&mut rows);
         let main: HashMap<String, Row> = main_rows(&rows)
@@ -149,8 +182,8 @@ fn header(text: &str) -> Option<(&str, u8, Vec<String>)> {
     })
 }
 
-/// A row, and whether it follows its party.
-fn row(record: &StringRecord, columns: &[String]) -> Result<(Row, bool), String> {
+/// A row, and its action if that is to follow another row.
+fn row(record: &StringRecord, columns: &[String]) -> Result<(Row, Option<&'static str>), String> {
     let cell = |name: &str| {
         let at = columns.iter().position(|column| column == name);
         let text = at.and_then(|at| record.get(at)).unwrap_or_default().trim();
@@ -169,10 +202,10 @@ fn row(record: &StringRecord, columns: &[String]) -> Result<(Row, bool), String>
     let kinds = || EntityKind::ALL.map(EntityKind::as_str).join(", ");
     let kind = kind.ok_or_else(|| format!("the kind must be one of: {}", kinds()))?;
     let word = folded(cell("action"));
-    let follows = word == folded(AS_PARTY);
+    let follows = [AS_PARTY, AS_COLUMN].into_iter().find(|it| word == folded(it));
     let action = match word.as_str() {
         "" | "replace" | "remove" => Action::Replace,
-        _ if follows => Action::Replace,
+        _ if follows.is_some() => Action::Replace,
         "redact" => Action::Redact,
         "keep" | SUGGEST => Action::Keep,
         _ => return Err("the action must be replace, redact or keep".into()),
@@ -188,6 +221,8 @@ fn row(record: &StringRecord, columns: &[String]) -> Result<(Row, bool), String>
         context: cell("context").to_owned(),
         party: cell("party").to_owned(),
         is_suggestion: word == SUGGEST,
+        place: cell("place").to_owned(),
+        column: cell("column").to_owned(),
         ..Row::new(kind, cell("value"))
     };
     row.check()?;

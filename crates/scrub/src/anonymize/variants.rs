@@ -41,6 +41,11 @@ pub(super) fn of(name: &str, vocabulary: Vocabulary<'_>) -> Vec<String> {
     let mut all = Vec::new();
     if let [first, second, ..] = words[..] {
         all.extend(clipped(first, second));
+        // Accounts and hosts are often named by the first word and a letter or two of the next.
+        let ends = second.char_indices().skip(1).take(*CLIPPED_LETTERS.start() - 1);
+        all.extend(
+            ends.filter(|_| first.len() > 3).map(|(end, _)| format!("{first}{}", &second[..end])),
+        );
     }
     if let [leading @ .., last] = &words[..]
         && leading.len() > 2

@@ -43,6 +43,7 @@ pub(super) enum Reason {
     Public,
     Place,
     Cited,
+    Login,
 }
 
 impl Reason {
@@ -54,13 +55,14 @@ impl Reason {
             Self::Public => "A public body, standard or tool",
             Self::Place => "A place in general use",
             Self::Cited => "The author of a cited work",
+            Self::Login => "A standard account of a server",
         }
     }
 }
 
 /// Whether a row is kept for one of these reasons, and so without anyone's decision.
 pub(super) fn is_default(reason: &str) -> bool {
-    [Reason::Ordinary, Reason::Public, Reason::Place, Reason::Cited]
+    [Reason::Ordinary, Reason::Public, Reason::Place, Reason::Cited, Reason::Login]
         .iter()
         .any(|it| it.text() == reason)
 }
@@ -167,7 +169,14 @@ impl<'s> Judge<'s> {
                     it.label() == Label::Person && it.has(sign::MAILBOX | sign::DECLARED)
                 })
             };
-            if is_known(surname) || is_known(given) && self.vocabulary.is_given_name(given) {
+            let is_mailbox = |one: &String, other: &String| {
+                self.seen.mailbox_pairs.contains(&(one.clone(), other.clone()))
+            };
+            if is_known(surname)
+                || is_known(given) && self.vocabulary.is_given_name(given)
+                || is_mailbox(given, surname)
+                || is_mailbox(surname, given)
+            {
                 names
                     .entry(format!("{given} {surname}"))
                     .or_default()
@@ -211,9 +220,28 @@ impl<'s> Judge<'s> {
                     }
                     _ => (EntityKind::Place, Verdict::Stays(Reason::Ordinary)),
                 };
+                let verdict = match kind {
+                    _ if verdict != Verdict::Party || !self.would_edit_data(&name, mention) => {
+                        verdict
+                    }
+                    EntityKind::Person => Verdict::Suggested(Reason::Person),
+                    _ => Verdict::Suggested(Reason::Organization),
+                };
                 (name, kind, verdict, mention)
             });
         listed.chain(judged).collect()
+    }
+
+    /// Whether a name is only a guess, and it or one of its words is a value of the files' data.
+    fn would_edit_data(&self, name: &str, mention: Mention) -> bool {
+        let is_value = |text: &str| self.seen.data.contains(&folded(text));
+        !mention.has(sign::LEGAL_FORM | sign::DECLARED | sign::DEFINED | sign::MAILBOX)
+            && !self.is_mail_domain(name)
+            && (mention.has(sign::DATA)
+                || is_value(name)
+                || core(name).into_iter().any(|word| {
+                    word.len() > 2 && !self.vocabulary.is_common(word) && is_value(word)
+                }))
     }
 
     /// `Acme Freight` for mail to `acmefreight.com`, where the files use one of the two words as a name.

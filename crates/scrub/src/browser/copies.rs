@@ -9,7 +9,9 @@ use super::{
     Error, Listed, Part, Removal, Request, SecondPass, Stage, framed, is_stand_in, removals,
     with_stand_ins,
 };
-use crate::anonymize::{Group, PlanError, Remains, RemainsSearch, Row, Survey};
+use crate::anonymize::{
+    DecisionCheck, Group, NameCheck, PlanError, Remains, RemainsSearch, Row, Survey,
+};
 use crate::report::Reason;
 use crate::task::{RequestFile, Task};
 use crate::{
@@ -38,7 +40,7 @@ const PARTS: [(Part, &str); 4] = [
 pub struct Anonymized {
     /// How much of the text the name model read, if it was asked.
     pub coverage: Option<serde_json::Value>,
-    /// Set in place of the copies: the value of a row that cannot be carried out, and why.
+    /// Set in place of the copies: the ID of a row that cannot be carried out, and why.
     #[serde(skip_serializing_if = "Option::is_none")]
     invalid: Option<(String, String)>,
     copies: Vec<CleanCopy>,
@@ -49,6 +51,8 @@ pub struct Anonymized {
     groups: Vec<Option<Group>>,
     /// Items for which the plan had no room.
     unlisted: usize,
+    /// The listed names that occur in no form.
+    not_found: Vec<String>,
     /// The same as a plan file for `attestry scrub`.
     csv: String,
     /// For each row.
@@ -104,6 +108,8 @@ struct CleanCopy {
     remains: Option<Remains>,
     #[serde(skip)]
     inserted: BTreeSet<String>,
+    #[serde(skip)]
+    replaced: BTreeMap<usize, u64>,
 }
 
 /// A file or a repository that could not be anonymized.
@@ -150,17 +156,24 @@ impl Request<'_> {
         for passage in &self.head.passages {
             passage.suggest_in(&mut given);
         }
-        let Survey { mut plan, thumbnails, has_other_stand_ins, mut places, unlisted, .. } =
-            match self.head.only {
-                Some(Stage::Copies) => Survey { plan: given, ..Survey::default() },
-                _ => planning.survey(given, files)?,
-            };
+        let Survey {
+            mut plan,
+            thumbnails,
+            has_other_stand_ins,
+            mut places,
+            unlisted,
+            not_found,
+            ..
+        } = match self.head.only {
+            Some(Stage::Copies) => Survey { plan: given, ..Survey::default() },
+            _ => planning.survey(given, files)?,
+        };
         let mut check = naming.name_check(&plan);
         let copies = match self.head.only {
             Some(Stage::Plan) => {
                 Ok(Anonymized { title: Some(String::new()), ..Anonymized::default() })
             }
-            _ => self.copy(&Scanner { recognizer: None, ..naming }, &plan),
+            _ => self.copy(&Scanner { recognizer: None, ..naming.clone() }, &plan),
         };
         let mut done = match copies {
             Err(Error::Plan(PlanError::Row { row, problem })) if self.head.for_view => {
@@ -169,16 +182,9 @@ impl Request<'_> {
             }
             done => done?,
         };
-        let search = RemainsSearch::new(&plan, &check);
-        // Extracted text repeats its source, and the names of the parts' folders are ours.
-        for copy in done.copies.iter_mut().filter(|copy| !copy.original.is_empty()) {
-            let name = PARTS.iter().find_map(|(_, folder)| copy.path.strip_prefix(folder));
-            let (name, text) =
-                (name.unwrap_or(&copy.path), scanner.text_of_copy(&copy.path, &copy.bytes));
-            check.add(name, &text);
-            let is_unchanged =
-                done.refused.iter().any(|it| it.part == copy.part && it.name == copy.original);
-            copy.remains = (!is_unchanged).then(|| search.in_copy(name, &text, &copy.inserted));
+        if self.head.only != Some(Stage::Plan) && done.invalid.is_none() {
+            let decisions = naming.decision_check(&mut plan)?;
+            done.read_copies(scanner, &mut plan, &mut check, decisions);
         }
         check.add(done.title.as_deref().unwrap_or_default(), &Transcript::default());
         check.finish(&mut plan);
@@ -187,7 +193,7 @@ impl Request<'_> {
             places: plan
                 .rows
                 .iter()
-                .map(|row| places.remove(&row.value).unwrap_or_default())
+                .map(|row| places.remove(&*row.id()).unwrap_or_default())
                 .collect(),
             thumbnails: thumbnails
                 .into_iter()
@@ -195,6 +201,7 @@ impl Request<'_> {
                 .collect(),
             has_other_stand_ins,
             unlisted,
+            not_found,
             groups: plan.rows.iter().map(Row::group).collect(),
             csv: String::from_utf8(plan.to_csv()).unwrap_or_default(),
             rows: plan.rows,
@@ -231,6 +238,7 @@ impl Request<'_> {
                     size: bytes.len(),
                     remains: None,
                     inserted: std::mem::take(&mut copied.inserted),
+                    replaced: copied.replaced.clone(),
                     part,
                     bytes,
                 });
@@ -270,6 +278,7 @@ impl Request<'_> {
             removals: Removals::default(),
             remains: None,
             inserted: BTreeSet::new(),
+            replaced: BTreeMap::new(),
         }));
         done.task = Some(task);
     }
@@ -299,7 +308,7 @@ impl Request<'_> {
 
 /// The value of an invalid row and its problem, with values in the place of the row numbers of a plan file.
 fn explained(plan: &Plan, row: usize, problem: &str) -> (String, String) {
-    let value = |number: usize| Some(plan.rows.get(number.checked_sub(2)?)?.value.clone());
+    let value = |number: usize| Some(plan.rows.get(number.checked_sub(2)?)?.id().into_owned());
     let named = problem.split_once("row ").and_then(|(before, rest)| {
         let (number, after) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit())?);
         let before = before.trim_end_matches("the value of ");
@@ -322,6 +331,33 @@ impl Anonymized {
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         framed(self, self.copies.iter().map(|copy| copy.bytes.as_slice()))
+    }
+
+    /// Reads the copies as their recipient will: for decisions that did not take effect, for listed names, and for the rows
+    /// that each still has.
+    fn read_copies(
+        &mut self,
+        scanner: &Scanner,
+        plan: &mut Plan,
+        names: &mut NameCheck,
+        mut decisions: DecisionCheck,
+    ) {
+        let mut texts = Vec::new();
+        // Extracted text repeats its source, and the names of the parts' folders are ours.
+        for copy in self.copies.iter_mut().filter(|copy| !copy.original.is_empty()) {
+            let name = PARTS.iter().find_map(|(_, folder)| copy.path.strip_prefix(folder));
+            let text = scanner.text_of_copy(name.unwrap_or(&copy.path), &copy.bytes);
+            names.add("", &text);
+            if !self.refused.iter().any(|it| it.part == copy.part && it.name == copy.original) {
+                decisions.add(plan, &copy.original, &text.body, &copy.replaced);
+                texts.push((copy, text));
+            }
+        }
+        decisions.finish(plan);
+        let search = RemainsSearch::new(plan, names);
+        for (copy, text) in texts {
+            copy.remains = Some(search.in_copy(&copy.original, &text, &copy.inserted));
+        }
     }
 
     /// Notes what became of a file, and returns what is submitted for it.

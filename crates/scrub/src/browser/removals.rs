@@ -61,7 +61,13 @@ fn category(row: &Row) -> &'static str {
 pub fn with_stand_ins(plan: &Plan) -> Plan {
     let mut known = plan.clone();
     for row in plan.rows.iter().filter(|row| row.action == Action::Replace) {
-        for value in row.stand_in.split(' ').chain([row.stand_in.as_str()]) {
+        let words = crate::fold::words(&row.stand_in).into_iter().map(|word| &row.stand_in[word]);
+        for value in row
+            .stand_in
+            .split(' ')
+            .chain(words.filter(|_| row.kind.is_name()))
+            .chain([row.stand_in.as_str()])
+        {
             let mut kept = Row::new(row.kind, value);
             kept.action = Action::Keep;
             known.rows.push(kept);

@@ -1,11 +1,13 @@
 //! Makes cleaned or anonymized copies of files and folders.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::git::{FILE, PROGRAM, Repositories};
 use super::verify::{Failure, LEFT_OUT, Names};
 use super::{Effect, Hidden, Job, Note, Removed};
+use crate::anonymize::passages::Spots;
 use crate::anonymize::pictures::Album;
 use crate::anonymize::{Plan, PlanError, Probe, Replacer};
 use crate::input::File;
@@ -17,11 +19,13 @@ use crate::scan::Scanner;
 #[derive(Clone, Debug)]
 pub struct Copier<'s> {
     scanner: &'s Scanner,
+    /// The same for the jobs, without engines.
+    reader: Arc<Scanner>,
     hidden: Hidden,
     allows_unread_images: bool,
     anonymizing: Option<(Arc<Replacer>, Arc<Scanner>)>,
-    /// Set to find pictures instead, with the plan so far.
-    surveying: Option<(Arc<Replacer>, Arc<Album>)>,
+    /// Set to make trial copies with the plan so far: to put their pictures into an album, or else only to strip them.
+    surveying: Option<(Arc<Replacer>, Option<Arc<Album>>)>,
 }
 
 /// What became of one file.
@@ -63,6 +67,7 @@ impl<'s> Copier<'s> {
     pub fn new(scanner: &'s Scanner) -> Self {
         Self {
             scanner,
+            reader: Arc::new(Scanner { ocr: None, recognizer: None, ..scanner.clone() }),
             hidden: Hidden::default(),
             allows_unread_images: false,
             anonymizing: None,
@@ -76,7 +81,13 @@ impl<'s> Copier<'s> {
         replacer: Arc<Replacer>,
         album: Arc<Album>,
     ) -> Self {
-        Self { surveying: Some((replacer, album)), ..Self::new(scanner) }
+        Self { surveying: Some((replacer, Some(album))), ..Self::new(scanner) }
+    }
+
+    /// A copier that converts and removes what anonymizing does, and replaces nothing.
+    pub(crate) fn stripping(scanner: &'s Scanner) -> Result<Self, PlanError> {
+        let nothing = Arc::new(Replacer::new(Vec::new(), scanner)?);
+        Ok(Self { surveying: Some((nothing, None)), ..Self::new(scanner) })
     }
 
     /// The same with another choice for hidden cells that the work depends on.
@@ -107,13 +118,15 @@ impl<'s> Copier<'s> {
         let (replacer, verifier) = self.anonymizing.clone().unzip();
         let (so_far, album) = self.surveying.clone().unzip();
         let replacer = replacer.or(so_far);
-        let (hidden, ocr) = (self.hidden, self.scanner.ocr.clone());
+        let is_stripping = matches!(album, Some(None));
+        let (hidden, ocr) = (self.hidden, self.scanner.ocr.clone().filter(|_| !is_stripping));
         Job {
             hidden,
+            reader: Some(Arc::clone(&self.reader)),
             ocr,
             replacer,
             verifier,
-            album,
+            album: album.flatten(),
             allows_unread_images: self.allows_unread_images,
             ..Job::new(Budget::new(self.scanner.limits))
         }
@@ -122,20 +135,91 @@ impl<'s> Copier<'s> {
     /// Copies one file. Its name may have folders, with `/` between them.
     #[must_use]
     pub fn copy(&self, name: &str, bytes: &[u8]) -> Copied {
-        self.file(name, bytes, true, &mut Names::default())
+        self.file(name, bytes, true, &mut Names::default()).0
     }
 
-    fn file(&self, name: &str, bytes: &[u8], must_be_read: bool, names: &mut Names) -> Copied {
+    /// The copy, and the edits that its passages took.
+    fn file(
+        &self,
+        name: &str,
+        bytes: &[u8],
+        must_be_read: bool,
+        names: &mut Names,
+    ) -> (Copied, Vec<Spots>) {
         let (mut job, path) = (self.job(), [name.to_owned()]);
-        let (copy, unchanged) = match job.verified(&path, bytes, must_be_read) {
+        let (mut copy, unchanged) = match job.verified(&path, bytes, must_be_read) {
             Ok(copy) => (copy.into_owned(), None),
             Err(Failure::Unreadable(reason)) if !job.is_anonymizing() => {
                 (bytes.to_vec(), Some(reason))
             }
-            Err(failure) => return refused(name, &failure),
+            Err(failure) => return (refused(name, &failure), Vec::new()),
         };
-        let renamed = names.of(&mut job, name);
-        Copied { unchanged, ..finished(job, name, renamed, copy) }
+        let mut renamed = job.replace_path(name);
+        let edits = self.replace_passages(&mut job, name, (&mut renamed, &mut copy));
+        let renamed = names.unique(&job, renamed);
+        (Copied { unchanged, ..finished(job, name, renamed, copy) }, edits)
+    }
+
+    /// A job that only makes these edits, in a copy that is already anonymized.
+    fn rewording(&self, spots: Spots) -> Option<Job> {
+        let replacer = self.anonymizing.as_ref()?.0.rewording(spots, self.scanner).ok()?;
+        Some(Job {
+            replacer: Some(Arc::new(replacer)),
+            ..Job::new(Budget::new(self.scanner.limits))
+        })
+    }
+
+    /// Replaces the accepted passages of an original in its copy. A passage may quote the wording of another, so this takes
+    /// rounds. What fails here is found by the [`DecisionCheck`](crate::anonymize::DecisionCheck).
+    fn replace_passages(
+        &self,
+        job: &mut Job,
+        original: &str,
+        (name, copy): (&mut String, &mut Vec<u8>),
+    ) -> Vec<Spots> {
+        const ROUNDS_MAX: usize = 4;
+        let Some((plan, _)) = &self.anonymizing else { return Vec::new() };
+        let (mut waiting, mut made) = (plan.passages_in(original), Vec::new());
+        while !waiting.is_empty() && made.len() < ROUNDS_MAX {
+            let spots = Spots::of(plan, &mut waiting, &self.scanner.text_of_copy(name, copy).body);
+            let Some(mut round) = self.rewording(spots.clone()).filter(|_| !spots.is_empty())
+            else {
+                break;
+            };
+            let Ok(new) =
+                round.verified(std::slice::from_ref(name), copy, false).map(Cow::into_owned)
+            else {
+                break;
+            };
+            (*name, *copy) = (round.replace_path(name), new);
+            for (row, count) in round.replaced {
+                *job.replaced.entry(row).or_default() += count;
+            }
+            job.inserted.extend(round.inserted);
+            for Note { effect, code, message, .. } in round.notes {
+                if job.notes.iter().all(|known| known.code != code) {
+                    job.note(&[original.to_owned()], effect, code, message);
+                }
+            }
+            made.push(spots);
+        }
+        made
+    }
+
+    /// The files of a rewritten repository, without the passages that its work tree has lost.
+    fn replace_in_history(
+        &self,
+        spots: &Spots,
+        files: BTreeMap<String, Vec<u8>>,
+    ) -> Result<BTreeMap<String, Vec<u8>>, Reason> {
+        let Some(mut job) = self.rewording(spots.clone()).filter(|_| !spots.is_empty()) else {
+            return Ok(files);
+        };
+        let mut repositories = Repositories::among(files.keys());
+        for (name, bytes) in files {
+            repositories.take(&name, bytes);
+        }
+        repositories.fresh(&mut job, &[])
     }
 
     /// Copies files by name, and calls `done` with each copy as it is made. `read` gives a file's bytes and whether it
@@ -150,11 +234,16 @@ impl<'s> Copier<'s> {
         mut done: impl FnMut(Copied) -> Result<(), E>,
     ) -> Result<(), E> {
         let (mut repositories, mut taken) = (Repositories::among(names), Names::default());
+        let mut in_history = Spots::default();
         for name in names {
             let (bytes, is_executable) = read(name)?;
             let Some(bytes) = repositories.take(name, bytes) else { continue };
             let is_in_repository = repositories.has_in_work_tree(name);
-            let copied = self.file(name, &bytes, !is_in_repository, &mut taken);
+            let (copied, edits) = self.file(name, &bytes, !is_in_repository, &mut taken);
+            edits
+                .iter()
+                .filter(|_| is_in_repository)
+                .for_each(|it| in_history.extend_for_history(it));
             if let Some(copy) = copied.bytes.as_ref().filter(|_| {
                 is_in_repository && self.anonymizing.is_none() && self.surveying.is_none()
             }) {
@@ -164,7 +253,10 @@ impl<'s> Copier<'s> {
         }
         for root in repositories.roots() {
             let mut job = self.job();
-            let files = repositories.copy(&mut job, &[], root).map_err(Failure::Unreadable);
+            let files = repositories.copy(&mut job, &[], root);
+            let files = files
+                .and_then(|it| self.replace_in_history(&in_history, it))
+                .map_err(Failure::Unreadable);
             let files = match files.and_then(|files| verified(&job, files)) {
                 Ok(files) => files,
                 Err(failure) => {

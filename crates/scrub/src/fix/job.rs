@@ -24,6 +24,8 @@ pub(crate) struct Job {
     pub(crate) replacer: Option<Arc<Replacer>>,
     /// Reads anonymized copies, to verify that no planned value remains.
     pub(crate) verifier: Option<Arc<Scanner>>,
+    /// Extracts the text of a part that is converted.
+    pub(crate) reader: Option<Arc<Scanner>>,
     /// Set when the copy is made only to find the pictures that it would have.
     pub(crate) album: Option<Arc<Album>>,
     /// Whether an image file is copied although no OCR engine has read it.
@@ -48,6 +50,7 @@ impl Job {
             ocr: None,
             replacer: None,
             verifier: None,
+            reader: None,
             album: None,
             allows_unread_images: false,
             template_parts: BTreeSet::new(),
@@ -149,8 +152,11 @@ impl Job {
     /// Whether a text has a figure that the plan names as a term. A formula would calculate it again, whereas one that shows
     /// an account number reads another replaced cell.
     pub(crate) fn has_figure(&self, text: &str) -> bool {
-        let is_figure =
-            |edit: &Edit| self.replacer.as_ref().is_some_and(|it| it.rows[edit.row].is_figure());
+        let is_figure = |edit: &Edit| {
+            self.replacer
+                .as_ref()
+                .is_some_and(|it| it.rows[edit.row].is_figure() || it.rows[edit.row].is_passage())
+        };
         self.find(text).iter().any(is_figure)
     }
 

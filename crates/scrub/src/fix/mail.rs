@@ -68,6 +68,10 @@ impl Writer<'_> {
                 out += &format!("{name}: {}\r\n", mailboxes.join(",\r\n "));
             }
         }
+        // A draft may have no addresses, and its copy must still be recognizable as a message.
+        if out.is_empty() {
+            out += "To: undisclosed-recipients:;\r\n";
+        }
         out += &format!(
             "Subject: {}\r\n",
             header_text(&self.job.replace(message.subject().unwrap_or_default()))

@@ -25,6 +25,7 @@ use serde::Serialize;
 pub use self::copier::{Copied, Copier};
 pub use self::git::{FixedFiles, fix_files};
 pub(crate) use self::job::Job;
+pub(crate) use self::office::formula;
 pub(crate) use self::pdf::pictures_on;
 use crate::finding::Channel;
 use crate::limits::{Budget, Limits};

@@ -15,7 +15,15 @@ pub(super) fn anonymize(
     path: &[String],
     bytes: &[u8],
 ) -> Result<Option<Vec<u8>>, Reason> {
-    let Some(message) = Message::read(bytes, &mut job.budget)? else { return Ok(None) };
+    let message = match Message::read(bytes, &mut job.budget) {
+        Err(Reason::UnknownLetters) => {
+            let advice = "It does not say which code page its text is in. Save it from Outlook as “Outlook Message Format - Unicode”.";
+            job.note(path, Effect::Refused, "unknown-code-page", advice);
+            None
+        }
+        read => read?,
+    };
+    let Some(message) = message else { return Ok(None) };
     let written = written(job, path, &message, 0);
     let copy = mail::anonymize(job, path, written.as_bytes())?;
     job.converted.extend(path.last().cloned());
@@ -53,7 +61,7 @@ fn written(job: &mut Job, path: &[String], message: &Message, depth: usize) -> S
         out += &format!("Date: {date}\r\n");
     }
     let of_rtf =
-        || Some(job.verifier.as_ref()?.transcribe("", message.rtf.as_ref()?, BODY_BYTES_MAX).body);
+        || Some(job.reader.as_ref()?.transcribe("", message.rtf.as_ref()?, BODY_BYTES_MAX).body);
     let text = message.text.clone().or_else(|| message.html.is_none().then(of_rtf).flatten());
     let body = |(kind, body): (&str, &Option<String>)| {
         Some(format!(

@@ -125,6 +125,11 @@ impl Names {
     /// The new path of a file, numbered if another file has it already.
     pub(super) fn of(&mut self, job: &mut Job, path: &str) -> String {
         let renamed = job.replace_path(path);
+        self.unique(job, renamed)
+    }
+
+    /// The same for a path whose names are replaced already.
+    pub(super) fn unique(&mut self, job: &Job, renamed: String) -> String {
         let name = renamed.rfind('/').map_or(0, |slash| slash + 1);
         let dot = renamed[name..]
             .rfind('.')

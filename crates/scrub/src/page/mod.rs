@@ -198,6 +198,7 @@ pub fn meaning(reason: &str) -> String {
         "total-too-large" => "the total extracted content is too large.",
         "too-many-findings" => "there are more findings than a report can hold.",
         "empty" => "it is empty.",
+        "unknown-letters" => "its font or code page does not say which letters it has.",
         "no-ocr" => "text in an image was not read; install tesseract, or check it by eye.",
         "link" => "it is a link, which was not followed.",
         "unreadable" => "the operating system could not read it.",

@@ -196,8 +196,9 @@ impl Pass {
         names.retain(|name| piece.core.contains(&name.start));
         hits.append(&mut names);
         hits.sort_unstable();
-        if !self.is_page {
-            scanner.observe(site.name(), text, &hits);
+        if !self.is_page && scanner.evidence.is_some() {
+            let columns = table.as_ref().map(|(table, cells)| table.columns(cells, site.name()));
+            scanner.observe(site.name(), text, &hits, columns.unwrap_or_default());
         }
         let (mut spots, mut seen) = (Vec::new(), piece.core.start);
         let (mut lines, mut offset) = (0, 0);

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use crate::anonymize::Columns;
 use crate::detect::columns::label::{self, meaning, spoken};
 use crate::detect::columns::{self, Break, COLUMNS_MAX, Cell, Grid, Row, TITLE_ROWS_MAX};
 use crate::scan::Scanner;
@@ -106,6 +107,21 @@ impl Table {
         more.retain(|hit| core.contains(&hit.start));
         columns::merge(scanner, hits, more);
         Cells(cells)
+    }
+
+    /// The cells of a window by their columns. `file` is the name of the table.
+    pub(super) fn columns(&self, cells: &Cells, file: &str) -> Columns {
+        let mut own = vec![Vec::new(); self.headers.len()];
+        for (range, column) in &cells.0 {
+            if let Some(column) = column.and_then(|at| own.get_mut(at as usize)) {
+                column.push(range.clone());
+            }
+        }
+        let mut columns = Columns::default();
+        for (header, cells) in self.headers.iter().zip(own) {
+            columns.add(format!("{header} ({file})"), cells);
+        }
+        columns
     }
 
     /// The header of the column that a byte of the window is in.

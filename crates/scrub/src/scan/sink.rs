@@ -13,13 +13,13 @@ use crate::gather::Gathering;
 use crate::kind::Kind;
 use crate::limits::{Budget, Limits};
 use crate::ocr::Ocr;
-use crate::read;
 use crate::read::office::words::{PART_NAME, is_part_name, is_vocabulary};
 use crate::report::{Encoding, NotRead, Read, Reason};
 use crate::rules::{Notice, Trigger};
 use crate::search::{Hit, What};
 use crate::view::Sources;
 use crate::window::in_parallel;
+use crate::{read, received};
 
 impl<'s> Sink<'s> for Scan<'s> {
     fn scanner(&self) -> &'s dyn Search {
@@ -111,9 +111,12 @@ impl<'s> Sink<'s> for Scan<'s> {
             self.refuse(site, None, kind, Reason::TooDeep);
             return;
         }
-        let may_draw =
-            crate::anonymize::pictures::may_be_in(kind) || matches!(kind, Kind::Docx | Kind::Pptx);
-        if let Some(evidence) = self.scanner.evidence.as_ref().filter(|_| may_draw) {
+        // A document or a deck may draw a logo with shapes.
+        let has_part = |name: &str| memchr::memmem::rfind(bytes, name.as_bytes()).is_some();
+        if let Some(evidence) = &self.scanner.evidence
+            && (crate::anonymize::pictures::may_be_in(kind)
+                || kind == Kind::Zip && (has_part("ppt/slides/") || has_part("word/document")))
+        {
             evidence.may_have_pictures(&site.path[0]);
         }
         self.file_name(site);
@@ -189,6 +192,12 @@ impl<'s> Sink<'s> for Scan<'s> {
             || self.scanner.probe.as_ref().is_some_and(|it| it.is_counting())
     }
 
+    fn needs_displayed_numbers(&self) -> bool {
+        self.is_viewing()
+            || self.is_planning()
+            || self.shown.as_ref().is_some_and(|it| it.is_received)
+    }
+
     fn block(&mut self, site: &Site, block: &Block) {
         if let Some(sources) = &mut self.sources {
             return sources.add_block(site, block);
@@ -196,13 +205,15 @@ impl<'s> Sink<'s> for Scan<'s> {
         if block.is_empty() {
             return;
         }
-        let rejoined = self.is_planning().then(|| block.rejoined()).flatten();
-        let block = rejoined.as_ref().unwrap_or(block);
-        let mut hits = self.scanner.hits(block.text());
-        if self.scanner.probe.is_none() {
-            crate::detect::columns::add_to(self.scanner, block, &mut hits);
+        let parts =
+            self.is_planning().then(|| received::split(block, self.scanner.probe.is_some()));
+        for block in parts.as_ref().map_or(std::slice::from_ref(block), |parts| parts) {
+            let mut hits = self.scanner.hits(block.text());
+            if self.scanner.probe.is_none() {
+                crate::detect::columns::add_to(self.scanner, block, &mut hits);
+            }
+            self.block_hits(site, block, &hits);
         }
-        self.block_hits(site, block, &hits);
     }
 
     fn block_hits(&mut self, site: &Site, block: &Block, hits: &[Hit]) {
@@ -219,7 +230,13 @@ impl<'s> Sink<'s> for Scan<'s> {
             has_prose.then(|| crate::detect::model::names(self.scanner, block.text(), hits));
         self.scanner.observe_block(block, hits, names.as_deref().unwrap_or_default());
         for Hit { start, end, what } in hits.iter().chain(names.iter().flatten()) {
-            if *what != What::DenyList && block.is_function_name(*start..*end) {
+            let is_term = matches!(what, What::DenyList | What::Planned(_));
+            // While a plan is made, a formula has only its strings left.
+            if *what != What::DenyList && block.is_function_name(*start..*end)
+                || is_term
+                    && !self.is_planning()
+                    && received::is_formula_syntax(block, *start..*end)
+            {
                 continue;
             }
             let location = block.locate_range(&site.path, *start, *end);
@@ -245,7 +262,7 @@ impl<'s> Sink<'s> for Scan<'s> {
         self.transcribe(text);
         self.transcribe("\n");
         if self.scanner.evidence.is_some() && channel == Channel::CommitMessage {
-            self.scanner.observe("", text, &self.scanner.hits(text));
+            self.scanner.observe("", text, &self.scanner.hits(text), Default::default());
         }
         // Matches come in order, so lines and offsets are counted from the last one.
         let (mut seen, mut line, mut offset) = (0, 1, 0);

@@ -109,7 +109,7 @@ fn item_at(place: Place) -> Item {
             Item { table, cell: (row.into(), column.into()), ..Item::default() }
         }
         Shape::Heading(heading) => Item { heading, ..Item::default() },
-        Shape::Plain => Item { cell: place.cell, ..Item::default() },
+        Shape::Plain | Shape::Formula => Item { cell: place.cell, ..Item::default() },
     }
 }
 

@@ -7,6 +7,7 @@ use std::ops::Range;
 use aho_corasick::{AhoCorasick, MatchKind};
 use serde::Serialize;
 
+use crate::anonymize::passages::quotes::occurrences;
 use crate::anonymize::{Action, EntityKind, Plan, PlanError, Replacer, Row};
 use crate::block::Block;
 use crate::browser::is_stand_in_rule;
@@ -30,7 +31,7 @@ pub enum Highlights<'p> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(untagged)]
 pub(super) enum Subject {
-    /// By its value.
+    /// By its ID.
     Row {
         row: String,
     },
@@ -112,14 +113,31 @@ impl<'s> Marker<'s> {
 
     /// The marks of a text, in order and disjoint. `block` is given if the text is that block's.
     pub(super) fn spans(&mut self, text: &str, block: Option<&Block>) -> Vec<Span> {
-        // Of overlapping candidates, the highest rank is shown: rows of the plan, findings by severity, then stand-ins.
+        // Of overlapping candidates, the highest rank is shown: passages, other rows of the plan, findings by severity, then stand-ins.
         let mut candidates: Vec<(u8, Range<usize>, Subject, bool)> = Vec::new();
         if let Some((plan, replacer)) = &self.plan {
             let is_whole = |range: &Range<usize>| block.is_none_or(|it| it.is_in_one_piece(range));
             for (range, at) in replacer.occurrences(text, is_whole) {
                 let Row { value, action, kind, .. } = &plan.rows[at];
                 let is_certain = *action != Action::Keep && *kind != EntityKind::Person;
-                candidates.push((u8::MAX, range, Subject::Row { row: value.clone() }, is_certain));
+                candidates.push((
+                    u8::MAX - 1,
+                    range,
+                    Subject::Row { row: value.clone() },
+                    is_certain,
+                ));
+            }
+            // In a copy, the replacer's rows have the wordings in place of the quotes.
+            let passages = plan.rows.iter().zip(&replacer.rows).filter(|(row, _)| row.is_passage());
+            let (rows, quotes): (Vec<&Row>, Vec<&str>) =
+                passages.map(|(row, shown)| (row, shown.value.as_str())).unzip();
+            let found = (!rows.is_empty()).then(|| occurrences(&quotes, text));
+            for (row, found) in rows.into_iter().zip(found.unwrap_or_default()) {
+                let subject = Subject::Row { row: row.id().into_owned() };
+                let places = row.place().choose(text, found);
+                candidates.extend(
+                    places.into_iter().map(|range| (u8::MAX, range, subject.clone(), true)),
+                );
             }
         }
         let mut hits = self.scanner.hits(text);

@@ -1,11 +1,13 @@
 //! Anonymizing: plans, name forms, and the formats that are text.
 
 mod containers;
+mod copies;
 mod evidence;
 mod forms;
 mod named;
 mod outlook;
 mod parties;
+mod passages;
 mod pictures;
 mod plans;
 mod remaining;

@@ -107,3 +107,61 @@ fn a_damaged_or_encrypted_message_has_no_copy() {
         );
     }
 }
+
+/// A message that is not in Unicode, with numeric properties and streams.
+fn legacy(numbers: &[(u32, u64)], streams: &[(&str, &[u8])]) -> Vec<u8> {
+    let mut message = cfb::CompoundFile::create(Cursor::new(Vec::new())).expect("a valid case");
+    let fixed = numbers
+        .iter()
+        .flat_map(|(tag, value)| [&tag.to_le_bytes()[..], &[0; 4], &value.to_le_bytes()].concat());
+    let properties = Vec::from_iter([0; 32].into_iter().chain(fixed));
+    let streams = streams.iter().map(|(tag, bytes)| (format!("/__substg1.0_{tag}"), *bytes));
+    for (name, bytes) in streams.chain([("/__properties_version1.0".to_owned(), &properties[..])]) {
+        message.create_stream(name).and_then(|mut it| it.write_all(bytes)).expect("a valid case");
+    }
+    message.into_inner().into_inner()
+}
+
+/// An RTF body that is stored without compression.
+fn stored_rtf(rtf: &str) -> Vec<u8> {
+    let length = u32::try_from(rtf.len()).expect("a short body");
+    [&(length + 12).to_le_bytes()[..], &length.to_le_bytes(), b"MELA", &[0; 4], rtf.as_bytes()]
+        .concat()
+}
+
+#[test]
+fn the_code_page_comes_from_the_locale_or_the_rtf_and_an_unknown_one_is_refused() {
+    // "山田商事の見積" in Shift JIS.
+    const TEXT: &[u8] = b"\x8e\x52\x93\x63\x8f\xa4\x8e\x96\x82\xcc\x8c\xa9\x90\xcf";
+    let (scanner, rtf) = (listing("山田商事"), stored_rtf(r"{\rtf1\ansi\ansicpg932 }"));
+    let texts = [("0037001E", TEXT), ("1000001E", TEXT)];
+    let with_rtf = [texts[0], texts[1], ("10090102", &rtf[..])];
+    for bytes in [legacy(&[(0x3ff1_0003, 0x0411)], &texts), legacy(&[], &with_rtf)] {
+        let (plan, copied) = anonymize(&scanner, "a.msg", &bytes);
+        let message = MessageParser::default().parse(copied.bytes.as_deref().unwrap()).unwrap();
+        assert_eq!(
+            message.subject().unwrap(),
+            format!("{}の見積", super::stand_in(&plan, "山田商事"))
+        );
+    }
+    let unknown = legacy(&[], &texts);
+    let plan = scanner.plan(vec![File::of("a.msg", &unknown[..])]);
+    assert_eq!(Copier::new(&scanner).with_plan(&plan).unwrap().copy("a.msg", &unknown).bytes, None);
+}
+
+#[test]
+fn html_inside_the_rtf_body_is_kept_and_only_its_text_is_listed() {
+    let rtf = stored_rtf(concat!(
+        r"{\rtf1\ansi\ansicpg1252\fromhtml1 {\fonttbl{\f0 Calibri;}}{\*\htmltag19 <html>}",
+        r#"{\*\htmltag96 <table class="MsoZorvantaGrid"><tr><td>}\htmlrtf {\b \htmlrtf0 Brinewell\htmlrtf }\htmlrtf0 "#,
+        r"{\*\htmltag96 </td><td>}Caf\'e9 in Qualtrough{\*\htmltag96 </td></tr></table></html>}}",
+    ));
+    let bytes =
+        legacy(&[], &[("0037001E", b"Prices"), ("1000001E", b"Brinewell"), ("10090102", &rtf)]);
+    let (plan, copied) = anonymize(&listing("Brinewell"), "a.msg", &bytes);
+    let message = MessageParser::default().parse(copied.bytes.as_deref().unwrap()).unwrap();
+    let cells =
+        format!("<td>{}</td><td>Café in Qualtrough</td>", super::stand_in(&plan, "Brinewell"));
+    assert!(message.body_html(0).unwrap().contains(&cells), "{}", super::text(&copied));
+    assert_eq!(Vec::from_iter(plan.suggestions().iter().map(|row| &row.value)), ["Qualtrough"]);
+}

@@ -51,10 +51,47 @@ fn the_guess_at_the_client_is_in_nothing_that_is_stored() {
 #[test]
 fn a_long_text_is_read_in_full_in_overlapping_parts() {
     let text: String = (0..5_000).map(|number| format!("Zeile {number} über alles.\n")).collect();
-    let parts = parts(&text);
+    let parts = parts(&text, 12 << 10);
     assert!(parts.len() > 5 && parts.iter().all(|part| part.len() <= 12 << 10));
     for lines in Vec::from_iter(text.lines()).chunks(2) {
         assert!(parts.iter().any(|part| part.contains(&lines.join("\n"))), "{lines:?}");
+    }
+}
+
+#[test]
+fn each_part_of_a_table_has_its_headings() {
+    let rows: String = (0..2_000).map(|it| format!("Depot {it}\t{it}.5\topen\n")).collect();
+    let text = format!("⟦Stock⟧\nSite\tTons\tState\n{rows}");
+    let parts = parts(&text, 12 << 10);
+    assert!(parts.len() > 2 && parts.iter().all(|it| it.contains("Site\tTons\tState\n")));
+}
+
+#[test]
+fn an_answer_counts_only_if_the_response_shows_that_the_text_was_read_whole() {
+    let text: String = (0..900).map(|it| format!("{it}\t{}\tbolt\n", it * 7919)).collect();
+    let request: Value =
+        serde_json::from_slice(&attestry_scrub::second_reader::request("m", &text, 9)).unwrap();
+    assert!(!request.to_string().contains("maxItems"));
+    let code =
+        &request["messages"][0]["content"].as_str().unwrap()["The check code is ".len()..][..6];
+    for (tokens, check, expected) in [
+        (Some(6_311), code, None),
+        (Some(6_311), "", None),
+        (None, code, None),
+        (Some(4_096), "", Some(Unread::Truncated)),
+        (Some(2_051), "abc123", Some(Unread::Truncated)),
+        (Some(900), code, Some(Unread::Truncated)),
+        (None, "abc123", Some(Unread::Truncated)),
+        (None, "", Some(Unread::Unconfirmed)),
+    ] {
+        let said = json!({ "check": check, "client": "", "passages": [] }).to_string();
+        let choice = json!({ "finish_reason": "stop", "message": { "content": said } });
+        let response = json!({ "choices": [choice], "usage": { "prompt_tokens": tokens } });
+        assert_eq!(
+            answer(response.to_string().as_bytes(), &text).err(),
+            expected,
+            "{tokens:?} {check}"
+        );
     }
 }
 
@@ -82,7 +119,7 @@ fn an_accepted_wording_replaces_its_passage_and_a_kept_one_protects_no_name() {
         (row.action, row.is_suggestion) = (action, false);
         values.push(row.value.clone());
     }
-    assert_eq!(values, ["the third-largest yogurt maker", "will close the Carlisle plant"]);
+    assert_eq!(values, ["the third-largest yogurt maker", &with_stand_in]);
     let plan = scanner.extend_plan(plan, || vec![File::of("memo.txt", memo.as_bytes())]).unwrap();
     let again = Copier::new(&scanner).with_plan(&plan).unwrap().copy("memo.txt", memo.as_bytes());
     assert_eq!(
@@ -116,7 +153,7 @@ fn a_quote_with_a_stand_in_can_be_replaced() {
     }
     let plan = scanner.extend_plan(plan, || vec![File::of("memo.txt", memo.as_bytes())]).unwrap();
     let again = Copier::new(&scanner).with_plan(&plan).unwrap().copy("memo.txt", memo.as_bytes());
-    assert_eq!(text(&again), format!("{short} is a manufacturer. We paid {whole} [omitted]."));
+    assert_eq!(text(&again), format!("{short} is a manufacturer. We paid a supplier."));
 }
 
 #[test]
@@ -173,10 +210,11 @@ fn removing_one_word_of_a_passage_leaves_the_rest_of_it_open() {
     let mut word = Row::new(EntityKind::Term, "seals");
     word.action = Action::Redact;
     plan.rows.push(word);
-    let plan = scanner.extend_plan(plan, files).unwrap();
+    let mut plan = scanner.extend_plan(plan, files).unwrap();
+    super::passages::copy_and_check(&scanner, &mut plan, "memo.txt", memo.as_bytes());
     assert_eq!(
         Vec::from_iter(plan.suggestions().iter().map(|row| &row.value)),
-        ["at low heat for nine hours"]
+        ["cure the [REDACTED] at low heat for nine hours"]
     );
 
     let rest = "… at low heat for nine hours …";

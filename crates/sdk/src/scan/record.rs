@@ -29,12 +29,19 @@ pub struct CopyRecord {
     /// What the plan decided about the text that the copy still has; `None` unless it was anonymized.
     #[serde(default)]
     pub decisions: Option<Decisions>,
-    /// The undecided items that a later run could not find by itself: forms of listed names, and quoted passages.
+    /// The undecided items that a later run could not find by itself: forms of listed names, decisions that did not take
+    /// effect, and quoted passages.
     #[serde(default)]
     pub open: Vec<Row>,
+    /// Whether a second reader gave a guess at the client. The guess is not kept.
+    #[serde(default)]
+    pub recognized: bool,
     /// In a sum: whether `scrub` made every one of the files.
     #[serde(skip)]
     pub covers_all_files: bool,
+    /// In a sum: how many items of the files are undecided.
+    #[serde(skip)]
+    pub undecided: usize,
 }
 
 fn folder() -> Option<PathBuf> {
@@ -54,9 +61,15 @@ impl CopyRecord {
         let earlier = source.and_then(|(size, digest)| Self::load(size, digest));
         let is_unchanged = earlier.is_some()
             && copied.bytes.as_deref().map(Hash::of) == source.map(|(_, digest)| digest);
-        let Self { done, decisions, open, .. } = earlier.unwrap_or_default();
-        let mut record =
-            Self { done, open, decisions: decisions.filter(|_| is_unchanged), ..Self::default() };
+        let Self { done, decisions, open, recognized, .. } = earlier.unwrap_or_default();
+        let recognized = recognized && is_unchanged;
+        let mut record = Self {
+            done,
+            open,
+            recognized,
+            decisions: decisions.filter(|_| is_unchanged),
+            ..Self::default()
+        };
         if !is_unchanged {
             record.done.add_copy(copied, plan);
         }
@@ -82,12 +95,15 @@ impl CopyRecord {
         let path = folder.join(file_name(size, digest));
         let is_minor = self.done.removed.is_empty() && self.kept.rows.is_empty();
         // Another original may have given the same copy.
-        if let Some(earlier) = Self::load(size, digest).filter(|_| is_minor) {
+        let earlier = Self::load(size, digest);
+        let recognized = self.recognized || earlier.as_ref().is_some_and(|it| it.recognized);
+        if let Some(earlier) = earlier.filter(|_| is_minor) {
             self = match self.decisions {
                 Some(decisions) => Self { decisions: Some(decisions), open: self.open, ..earlier },
                 None => earlier,
             };
         }
+        self.recognized = recognized;
         let bytes = serde_json::to_vec(&self).map_err(Failure::usage)?;
         if is_minor && folder.is_dir() && !path.exists() {
             // Not synced, because a repository has thousands. After a crash, `submit` sends no decisions.
@@ -119,6 +135,9 @@ impl CopyRecord {
                 digest.is_some_and(|it| folder.join(file_name(size, it)).exists());
             let Some(record) = digest.and_then(|it| Self::load(size, it)) else { continue };
             sum.done.merge(record.done);
+            sum.open.extend(record.open);
+            sum.recognized |= record.recognized;
+            sum.undecided += record.decisions.map_or(0, |it| it.undecided_count());
             record.kept.rows.iter().for_each(|row| sum.keep(row));
         }
         sum

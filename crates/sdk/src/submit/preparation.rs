@@ -79,6 +79,18 @@ impl<'a> Preparation<'a> {
             .into());
         }
         let copies = CopyRecord::of_files(all().map(|file| (file.path.as_path(), file.size)));
+        if let Some(row) = copies
+            .open
+            .iter()
+            .find(|row| row.group() == Some(attestry_scrub::anonymize::Group::Unapplied))
+        {
+            return Err(Failure::usage(format!(
+                "a copy still has {:?}, although its plan was to remove that; decide about it again in the plan, and run \
+                 `attestry scrub` again",
+                row.value
+            ))
+            .into());
+        }
         let answers = answers.map(|it| it.clone().with_removals(&copies.done.removed));
         progress.check()?;
         let scanner = Scanner::new(rules.clone());
@@ -186,6 +198,12 @@ impl<'a> Preparation<'a> {
         self.leaks
             .iter()
             .for_each(|path| self.progress.warn(&crate::Warning::DeliverableExposed(path.clone())));
+        if self.copies.recognized {
+            self.progress.warn(&crate::Warning::Recognized);
+        }
+        if self.copies.undecided > 0 {
+            self.progress.warn(&crate::Warning::Undecided(self.copies.undecided));
+        }
         approve(&preview)?;
         self.progress.check()?;
         preview.keep_texts(out)?;

@@ -70,6 +70,8 @@ struct Matter {
     damage: Option<ServiceError>,
     /// Whether it was done for an excluded organization.
     is_excluded: bool,
+    /// Whether its program wants a legal officer to approve it first.
+    awaits_approval: bool,
     /// Whether its erasure is requested, and the case for that is not open yet.
     awaits_case: bool,
 }
@@ -97,6 +99,8 @@ impl ClearanceService {
             };
             let decided = if matter.is_excluded {
                 decided.and(Err(self.exclusion_refusal()))
+            } else if matter.awaits_approval && decided.as_ref().is_ok_and(Vec::is_empty) {
+                Err(self.approval_refusal())
             } else if matter.awaits_case {
                 decided.and(Err(ServiceError::Busy))
             } else {
@@ -192,6 +196,7 @@ impl ClearanceService {
         let flags = flags::facts(&self.raised(&record, &about, &compared).await?);
         let (affected, is_partial) = (compared.affected, compared.is_partial);
         let is_excluded = Box::pin(self.is_excluded(&record, &about)).await?;
+        let awaits_approval = Box::pin(self.awaits_approval(&record, &about)).await?;
         let awaits_case = self.kernel.awaits_erasure_case(submission, &about).await?;
         Ok(Matter {
             policy_version,
@@ -203,6 +208,7 @@ impl ClearanceService {
             is_partial,
             damage: compared.damage,
             is_excluded,
+            awaits_approval,
             awaits_case,
         })
     }
@@ -255,9 +261,12 @@ impl ClearanceService {
         if matter.is_partial && (decision.cleared || !record.cleared.contains(purpose)) {
             return Ok(None);
         }
-        // Released tools replay each logged decision, and know of no exclusion. So the work waits, without a decision. A
-        // clearance that a legal hold or a case only interrupted is not a new one.
-        if matter.is_excluded && decision.cleared && !about.was_cleared(purpose) {
+        // Released tools replay each logged decision, and know of no exclusion or approval. So the work waits, without a
+        // decision. A clearance that a legal hold or a case only interrupted is not a new one.
+        if (matter.is_excluded || matter.awaits_approval)
+            && decision.cleared
+            && !about.was_cleared(purpose)
+        {
             return Ok(None);
         }
         // The rules see a request for erasure only through its case, whose opening makes the decision due again.

@@ -15,6 +15,7 @@ use attestry_proof::{
 use attestry_store::ledger::{KeyRecord, Precondition, SubmissionRecord};
 use uuid::Uuid;
 
+use super::recognition::{APPROVAL_REASON, APPROVAL_RULE};
 use super::{ClearanceService, duplicates::Compared};
 use crate::{
     ServiceError, boxed,
@@ -197,6 +198,11 @@ impl ClearanceService {
         let refusal = about.last_refusal().filter(|_| is_refused).unwrap_or_default();
         let mut refused_by: Vec<(String, String)> =
             refusal.iter().map(|id| (id.as_str().to_owned(), says(id.as_str()))).collect();
+        if is_refused && Box::pin(self.awaits_approval(&record, &about)).await? {
+            // The last refusal may be out of date, unless a flag still blocks.
+            refused_by.retain(|_| raised.iter().any(Raised::blocks));
+            refused_by.push((APPROVAL_RULE.to_owned(), APPROVAL_REASON.to_owned()));
+        }
         if !record.lifecycle().is_withdrawn() && Box::pin(self.is_excluded(&record, &about)).await?
         {
             // The last refusal may be out of date, because no grant is logged after it.

@@ -9,6 +9,7 @@ mod facade;
 pub mod flags;
 mod queue;
 pub(crate) mod recall;
+mod recognition;
 mod retries;
 pub mod review;
 pub mod show;

@@ -86,7 +86,7 @@ impl IdentityService {
     }
 
     /// It shares the action of the retention period, which existing policy folders already permit.
-    pub(super) fn may_set_originals(
+    pub(crate) fn may_set_originals(
         &self,
         caller: &KeyRecord,
         program: &str,

@@ -27,11 +27,7 @@ use attestry_worker::Lane;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::{
-    IntakeService,
-    second_reader::Receipt,
-    texts::{FILE_BYTES_MAX, ListedFile},
-};
+use super::{IntakeService, second_reader::Receipt, sketch::TEXT_BYTES_MAX, texts::FILE_BYTES_MAX};
 use crate::{
     ServiceError, boxed,
     kernel::{access::Stated, authorize::Action, refusal::Refusal, statements::StatementsAbout},
@@ -124,6 +120,7 @@ impl IntakeService {
                 let mut new = self.open_receipt(submission, &receipt).await?;
                 if new.file.take_if(|it| *it != Digest(sha256)).is_some() {
                     unchecked.append(&mut new.passages);
+                    new.recognized = false;
                 }
                 so_far = combined(so_far, Some(new));
             }
@@ -135,7 +132,7 @@ impl IntakeService {
         for (sha256, passages) in self.still_in_files(submission, doubtful).await? {
             let note = notes.entry(sha256).or_default();
             note.reading =
-                combined(note.reading.take(), Some(Receipt { file: None, unread: None, passages }));
+                combined(note.reading.take(), Some(Receipt { passages, ..Receipt::default() }));
         }
         notes.retain(|sha256, note| known.get(sha256) != Some(note));
         if notes.is_empty() {
@@ -181,11 +178,15 @@ impl IntakeService {
         let (reader, mut found) = (self.text_reader(Lane::Request)?, Vec::new());
         for (sha256, quotes) in passages {
             let stored = self.kernel.vault.file_record(submission, sha256).await?;
-            let Some(size) = stored.map(|it| it.size).filter(|size| *size <= FILE_BYTES_MAX) else {
+            if stored.is_none_or(|it| it.size > FILE_BYTES_MAX) {
                 continue;
-            };
-            let file = ListedFile { sha256, path: paths.remove(&sha256).unwrap_or_default(), size };
-            let remaining = move |text: attestry_scrub::Transcript| {
+            }
+            let path = paths.remove(&sha256).unwrap_or_default();
+            let files = self.stored(submission, [sha256]);
+            let job = reader.job([&path], &files);
+            let read = Box::pin(self.workers().received_text(&job, TEXT_BYTES_MAX));
+            let Ok(text) = self.recorded((submission, sha256), read).await? else { continue };
+            let search = move || {
                 let located = remaining_all(
                     &Vec::from_iter(quotes.iter().map(|it| it.0.as_str())),
                     &text.body,
@@ -197,7 +198,7 @@ impl IntakeService {
                         .filter_map(|(quote, (_, kind))| Some((quote?, kind))),
                 )
             };
-            let remaining = self.with_transcript(submission, &file, &reader, remaining).await?;
+            let remaining = tokio::task::spawn_blocking(search).await.map_err(invalid)?;
             found.extend((!remaining.is_empty()).then_some((sha256, remaining)));
         }
         Ok(found)
@@ -245,11 +246,7 @@ impl IntakeService {
             let note = notes.get(&sha256);
             let Note { mut decisions, reading } = note.cloned().unwrap_or_default();
             let reading = reading.or_else(|| {
-                Some(Receipt {
-                    file: None,
-                    unread: None,
-                    passages: inherited.get(&sha256)?.clone(),
-                })
+                Some(Receipt { passages: inherited.get(&sha256)?.clone(), ..Receipt::default() })
             });
             // A passage that was never put to the contractor is undecided too.
             for (quote, _) in reading.iter().flat_map(|it| &it.passages).filter(|_| note.is_some())
@@ -260,7 +257,7 @@ impl IntakeService {
             }
             let read = match &reading {
                 Some(Receipt { file: Some(_), unread: None, .. }) => "all",
-                Some(Receipt { unread: Some(cause), passages, .. })
+                Some(Receipt { unread: Some(cause), passages, recognized: false, .. })
                     if passages.is_empty() && *cause != Unread::NoText =>
                 {
                     "nothing"
@@ -269,6 +266,7 @@ impl IntakeService {
                 Some(_) => "earlier-copy",
                 None => "nothing",
             };
+            let recognized = reading.as_ref().is_some_and(|it| it.recognized);
             let passages = reading.into_iter().flat_map(|it| it.passages);
             FileDecisionsInfo {
                 path,
@@ -276,6 +274,7 @@ impl IntakeService {
                 undecided: decisions.undecided,
                 kept: decisions.kept,
                 read: read.to_owned(),
+                recognized,
                 passages: passages
                     .map(|(quote, kind)| PassageInfo { quote, kind: kind.as_str().to_owned() })
                     .collect(),
@@ -284,7 +283,7 @@ impl IntakeService {
         Ok(DecisionsInfo { files: listed.into_iter().map(info).collect() })
     }
 
-    async fn current_decisions(
+    pub(crate) async fn current_decisions(
         &self,
         submission: Uuid,
         about: &StatementsAbout,
@@ -424,12 +423,13 @@ impl IntakeService {
     }
 }
 
-/// A later reading adds to an earlier one of the same file, so that asking again hides no passage.
+/// A later reading adds to an earlier one of the same file, so that asking again hides no passage and no guess.
 fn combined(earlier: Option<Receipt>, new: Option<Receipt>) -> Option<Receipt> {
     let rank = |it: &Receipt| (it.file.is_some(), it.unread.is_none());
     let mut both = Vec::from_iter(new.into_iter().chain(earlier));
     both.sort_by_key(rank);
     let mut best = both.pop()?;
+    best.recognized |= both.iter().any(|it| it.recognized);
     for passage in both.into_iter().flat_map(|it| it.passages) {
         if !best.passages.contains(&passage) {
             best.passages.push(passage);

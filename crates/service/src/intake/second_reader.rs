@@ -18,7 +18,7 @@ use attestry_proof::{
 };
 use attestry_scrub::{
     Transcript,
-    second_reader::{Concern, Passage, Unread, cost, parts},
+    second_reader::{Concern, PART_BYTES, Passage, Unread, cost, parts},
 };
 use attestry_store::ledger::KeyRecord;
 use attestry_worker::{InMemory, Lane};
@@ -71,16 +71,26 @@ pub struct CopyRead {
     clients: Vec<String>,
     passages: Vec<Passage>,
     unread: Option<Unread>,
+    /// The provider's own message about that.
+    error: Option<String>,
     receipt: String,
 }
 
 /// What the service vouches for. It has no reasons and no wordings, in which the model may have named the client.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Receipt {
     /// The copy that was read; `None` once that is known to be an earlier one.
     pub(crate) file: Option<Digest>,
     pub(crate) unread: Option<Unread>,
     pub(crate) passages: Vec<(String, Concern)>,
+    /// Whether the model gave a guess at the client of that copy, right or wrong.
+    #[serde(default)]
+    pub(crate) recognized: bool,
+}
+
+/// What each part of a text counts against the budget.
+fn costs(text: &str) -> Vec<usize> {
+    parts(text, PART_BYTES).iter().map(|part| cost(part)).collect()
 }
 
 impl IntakeService {
@@ -103,16 +113,14 @@ impl IntakeService {
                 .saturating_sub(setup.account(holder, self.kernel.now(), |used| used));
         let texts = self.texts_of_copies(turn, files, left).await?;
         // The whole cost is taken first, so that requests in parallel cannot exceed the budget together.
-        let wanted: usize = texts.iter().flat_map(|(_, text)| parts(&text.body)).map(cost).sum();
+        let wanted: usize = texts.iter().flat_map(|(_, text)| costs(&text.body)).sum();
         let take = |used: usize| used.saturating_add(wanted).min(setup.bytes_per_day);
         let used = setup.account(holder, self.kernel.now(), take);
         let mut budget = take(used) - used;
         let (mut sent, mut before) = (0, 0);
-        for costs in
-            texts.iter().map(|(_, text)| Vec::from_iter(parts(&text.body).into_iter().map(cost)))
-        {
-            sent += u64::from(costs.first().is_some_and(|first| before + first <= budget));
-            before += costs.iter().sum::<usize>();
+        for own in texts.iter().map(|(_, text)| costs(&text.body)) {
+            sent += u64::from(own.first().is_some_and(|first| before + first <= budget));
+            before += own.iter().sum::<usize>();
         }
         if sent > 0 {
             // The key may have been revoked while the files were read.
@@ -141,15 +149,24 @@ impl IntakeService {
             };
             // The texts after the end of the budget are cut.
             outage = reading.outage().or(reading.unread.filter(|it| *it == Unread::OverBudget));
-            let Reading { clients, mut passages, unread } = reading;
+            let Reading { clients, mut passages, unread, error, .. } = reading;
+            if let Some(cause @ Unread::Status(_)) = unread {
+                tracing::warn!(%cause, "the second reader failed; `attestry doctor` shows the provider's message");
+            }
+            // A message about the key may quote a part of it.
+            let error = error.filter(|_| !matches!(unread, Some(Unread::Status(401 | 403))));
             passages.truncate(PASSAGES_MAX);
             let unread = unread.or(text.is_partial.then_some(Unread::NoText));
             let quotes = passages.iter().map(|it| (it.quote.clone(), it.kind)).collect();
-            let receipt =
-                serde_json::json!(Receipt { file: Some(Digest(file)), unread, passages: quotes })
-                    .to_string();
+            let receipt = serde_json::json!(Receipt {
+                file: Some(Digest(file)),
+                unread,
+                passages: quotes,
+                recognized: !clients.is_empty()
+            })
+            .to_string();
             let receipt = format!("{}{receipt}", self.tag_of(submission, &receipt).await?);
-            read.push(CopyRead { clients, passages, unread, receipt });
+            read.push(CopyRead { clients, passages, unread, error, receipt });
         }
         setup.account(holder, self.kernel.now(), |used| used.saturating_sub(budget));
         Ok(read)
@@ -170,7 +187,7 @@ impl IntakeService {
             let (sha256, content) = (Hash::of(&bytes), InMemory(vec![bytes]));
             let read = self
                 .workers()
-                .transcribe(&reader.job([name], &content), room.saturating_add(BEYOND_BYTES))
+                .received_text(&reader.job([name], &content), room.saturating_add(BEYOND_BYTES))
                 .await;
             let mut text = Transcript::default();
             (text.body, text.is_partial) =

@@ -166,7 +166,8 @@ pub static KINDS: &[Kind] = &[
         fate: Fate::Handled,
         name: "What the journals have, including dual control, exclusions and suspended keys",
         tables: "signing_keys holds held_submissions preservation_intents erasures refused_files banned_marks \
-            release_downloads lost_releases programs.allows_originals programs.requires_decisions",
+            release_downloads lost_releases programs.allows_originals programs.requires_decisions \
+            programs.requires_approval",
         entries: "withdrawal hold hold-release erasure-ordered erased key-enrolled key-rotated key-revoked \
             organizations",
     },

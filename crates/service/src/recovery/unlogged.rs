@@ -22,6 +22,7 @@ pub(super) async fn replay_settings(
         if is_on {
             let change = match rule {
                 Rule::OriginalsForbidden => ledger.people().set_allows_originals(program, false),
+                Rule::ApprovalRequired => ledger.file_notes().set_requires_approval(program, true),
                 Rule::DecisionsRequired => {
                     ledger.file_notes().set_requires_decisions(program, true)
                 }

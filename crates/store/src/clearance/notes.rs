@@ -27,4 +27,13 @@ pub trait FileNotes: Send + Sync {
 
     /// Returns whether the program exists.
     fn set_requires_decisions<'a>(&'a self, program: &'a str, required: bool) -> Answer<'a, bool>;
+
+    /// Whether a program clears recognized or unread work only after an officer's approval.
+    fn requires_approval<'a>(&'a self, program: &'a str) -> Answer<'a, bool>;
+
+    /// Returns whether the program exists. Ending the requirement makes a decision about the waiting work due.
+    fn set_requires_approval<'a>(&'a self, program: &'a str, required: bool) -> Answer<'a, bool>;
+
+    /// The submissions of a program that a reviewer has accepted and that have no clearance, the oldest first.
+    fn accepted_and_uncleared<'a>(&'a self, program: &'a str) -> Answer<'a, Vec<Uuid>>;
 }

@@ -264,11 +264,14 @@ impl FileNotes for Fallback {
         add_notes(Uuid, &'a [SealedNote]) -> ();
         notes(Uuid) -> Vec<SealedNote>;
         requires_decisions(&'a str) -> bool;
+        requires_approval(&'a str) -> bool;
+        accepted_and_uncleared(&'a str) -> Vec<Uuid>;
     }
 
     refuse! {
         "notes on files";
         set_requires_decisions(&'a str, bool) -> bool;
+        set_requires_approval(&'a str, bool) -> bool;
     }
 }
 

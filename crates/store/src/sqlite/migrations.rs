@@ -71,6 +71,7 @@ pub(crate) fn ledger() -> Migrator {
         "0051_replica",
         "0052_file_deletions",
         "0053_matters",
+        "0054_approval_setting",
     )
 }
 

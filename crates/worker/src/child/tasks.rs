@@ -63,6 +63,9 @@ pub(super) fn run(host: &Arc<Host>, setup: Setup, task: Task) -> io::Result<Part
         Task::Transcribe { bytes_max } => {
             answer(&scanner.transcribe(name, &bytes()?, bytes_max), [])
         }
+        Task::ReceivedText { bytes_max } => {
+            answer(&scanner.received_text(name, &bytes()?, bytes_max), [])
+        }
         Task::Preview { bytes_max } => {
             let bytes = bytes()?;
             let kind = Kind::of(&bytes);

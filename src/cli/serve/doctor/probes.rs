@@ -6,6 +6,7 @@ use std::{
 };
 
 use attestry_app::inspect::{Stores, check_settings};
+use attestry_connectors::second_reader::Reading;
 use attestry_connectors::{
     mail::Courier,
     names::Model,
@@ -15,6 +16,7 @@ use attestry_connectors::{
 use attestry_http::oidc::{Oidc, Wish, settings::OidcSettings};
 use attestry_platform::clock::{Clock as _, SystemClock};
 use attestry_scrub::ocr::Ocr as _;
+use attestry_scrub::second_reader::PART_BYTES;
 use attestry_service::{
     installation::{self, Finding, Verdict},
     kernel::health::Dependency,
@@ -197,13 +199,35 @@ async fn second_reader(arguments: &Arguments) -> Checked {
             "To offer a language model, set --second-reader; see docs/operations/second-reader.md.",
         ));
     };
-    let mut budget = usize::MAX;
-    Ok(match reader.read(SAMPLE, &mut budget, None).await.unread {
-        None => Finding::ok(format_args!("{provider} at {} read a test sentence", reader.host())),
-        Some(cause) => Verdict::Failed.because(
-            cause,
-            "Check --second-reader, --second-reader-model and ATTESTRY_SECOND_READER_KEY.",
+    let host = reader.host();
+    let read = async |text: &str| {
+        let mut unlimited = usize::MAX;
+        reader.read(text, &mut unlimited, None).await
+    };
+    let failed = |Reading { unread, error, .. }: Reading| {
+        let said = error.map(|it| format!(": “{it}”")).unwrap_or_default();
+        let advice = "Check --second-reader, --second-reader-model and ATTESTRY_SECOND_READER_KEY, and the server's context size.";
+        unread.map(|cause| Verdict::Failed.because(format_args!("{cause}{said}"), advice))
+    };
+    let end = tokio::time::Instant::now() + DEADLINE - Duration::from_secs(1);
+    if let Some(finding) = failed(read(SAMPLE).await) {
+        return Ok(finding);
+    }
+    // A table of numbers takes the most tokens.
+    let rows = (1..).map(|row: u32| format!("Item {row}\t{}\t{}.5\n", row * 7919, row * 104_729));
+    let mut table = String::from_iter(rows.take(PART_BYTES / 16));
+    table.truncate(PART_BYTES);
+    Ok(match tokio::time::timeout_at(end, read(&table)).await {
+        Err(_) => Verdict::Warning.because(
+            format_args!("{provider} at {host} read a test sentence, but needs longer than this check for a part of full size"),
+            "Try a real file with `attestry scrub --second-reader`, and allow the time with --second-reader-timeout.",
         ),
+        Ok(Reading { unread: None, is_divided: true, .. }) => Verdict::Warning.because(
+            format_args!("{provider} at {host} has too small a context for a part of full size, so parts are sent again in pieces"),
+            "Give the model a context of 16,384 tokens. For Ollama, set OLLAMA_CONTEXT_LENGTH.",
+        ),
+        Ok(reading) => failed(reading)
+            .unwrap_or_else(|| Finding::ok(format_args!("{provider} at {host} read a part of full size"))),
     })
 }
 

@@ -27,6 +27,23 @@ pub fn is_part_name(name: &str) -> bool {
     FOLDERS.iter().any(|folder| name.starts_with(folder))
 }
 
+/// Whether an attribute's value has nothing but the format's own words, numbers, addresses and IDs.
+pub fn is_format_words(value: &str) -> bool {
+    let is_own = |word: &str| {
+        word.len() < 4
+            || word.bytes().all(|it| it.is_ascii_hexdigit())
+            || WORDS.contains(word.to_lowercase().as_str())
+    };
+    // A keyword such as `lessThan` begins in lower case and has no space.
+    value.starts_with(|c: char| c.is_ascii_lowercase())
+        && !value.contains(' ')
+        && value.contains(char::is_uppercase)
+        || ["http://schemas.", "urn:microsoft.com/", "urn:schemas-"]
+            .iter()
+            .any(|it| value.starts_with(it))
+        || value.split(|c: char| !c.is_alphabetic()).all(is_own)
+}
+
 /// Whether a match is the format's own vocabulary, in a part's name or in markup.
 pub fn is_vocabulary(matched: &str, location: &Location) -> bool {
     // The default number format of a chart.

@@ -10,6 +10,7 @@ mod doc_shapes;
 pub(super) mod embedded;
 pub(super) mod le;
 mod msg;
+mod msg_code_page;
 mod msg_properties;
 mod msg_rtf;
 pub mod outlook;

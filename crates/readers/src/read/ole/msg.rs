@@ -2,7 +2,7 @@
 //! Values that are no text and not known here are left to the search of other streams.
 
 use super::Ole;
-use super::le::code_page;
+use super::msg_code_page::{INTERNET_CODE_PAGE, RTF_BODY, decode_html};
 use super::msg_properties::{Bag, Names, PROPERTIES};
 use super::msg_rtf::unpacked;
 use crate::block::{Block, Place};
@@ -23,7 +23,6 @@ const HEADERS: [usize; 3] = [32, 24, 8];
 /// Ids of properties.
 const HTML: u16 = 0x1013;
 const TRANSPORT_HEADERS: u16 = 0x007d;
-const HTML_PAGE: u16 = 0x3fde;
 const RECIPIENT_TYPE: u16 = 0x0c15;
 const ATTACHMENT_METHOD: u16 = 0x3705;
 const ATTACHMENT_HIDDEN: u16 = 0x7ffe;
@@ -36,7 +35,7 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, ole: &mut Ole<'_>, at: usiz
     // An inner message was read with the one around it, unless that was too deep.
     if (at == 0 || is_inner) && properties.is_some_and(|stream| !ole.taken.contains(&stream)) {
         let names = Names::read(scan, site, ole, 0);
-        message(scan, site, ole, at, (&names, 1252));
+        message(scan, site, ole, at, (&names, None));
     }
 }
 
@@ -45,11 +44,11 @@ fn message(
     site: &Site,
     ole: &mut Ole<'_>,
     at: usize,
-    (names, page): (&Names, u32),
+    (names, page): (&Names, Option<u32>),
 ) {
     let header = if at == 0 { HEADERS[0] } else { HEADERS[1] };
     let bag = Bag::read(scan, site, ole, at, header, (names, page));
-    let page = bag.page().unwrap_or(page);
+    let page = bag.page;
     properties(scan, site, &bag);
     bodies(scan, site, ole, at, &bag);
     index(scan, site, ole, at);
@@ -97,14 +96,9 @@ fn properties(scan: &mut Scan<'_>, site: &Site, bag: &Bag) {
 /// The body as HTML in bytes, and as packed RTF.
 fn bodies(scan: &mut Scan<'_>, site: &Site, ole: &mut Ole<'_>, at: usize, bag: &Bag) {
     if let Some((part, content)) = ole.named(scan, site, at, "__substg1.0_10130102") {
-        let page = bag.number(HTML_PAGE);
-        let html = match page.filter(|_| std::str::from_utf8(&content).is_err()) {
-            Some(page) => code_page(&content, page),
-            None => crate::text::decode(&content).0.into_owned(),
-        };
-        html::body(scan, site, &part, &html);
+        html::body(scan, site, &part, &decode_html(&content, bag.number(INTERNET_CODE_PAGE)));
     }
-    if let Some((part, content)) = ole.named(scan, site, at, "__substg1.0_10090102") {
+    if let Some((part, content)) = ole.named(scan, site, at, RTF_BODY) {
         let Some((rtf, is_whole)) = unpacked(&content) else {
             super::search(scan, site, &part, &content, Channel::Visible);
             return scan.refuse(site, Some(&part), Kind::Rtf, Reason::Broken);
@@ -139,7 +133,7 @@ fn recipient(
     site: &Site,
     ole: &mut Ole<'_>,
     at: usize,
-    (names, page): (&Names, u32),
+    (names, page): (&Names, Option<u32>),
 ) {
     let bag = Bag::read(scan, site, ole, at, HEADERS[2], (names, page));
     // The upper bits say whether and how sending failed.
@@ -171,7 +165,7 @@ fn attachment(
     site: &Site,
     ole: &mut Ole<'_>,
     at: usize,
-    (names, page): (&Names, u32),
+    (names, page): (&Names, Option<u32>),
 ) {
     let bag = Bag::read(scan, site, ole, at, HEADERS[2], (names, page));
     let mut block = Block::new(&bag.part);

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Ole;
 use super::le::{code_page, part as range, size_at, u16_at, u32_at, utf16};
+use super::msg_code_page::{RTF_BODY, of_texts};
 use crate::block::{Block, Place};
 use crate::finding::Channel;
 use crate::kind::Kind;
@@ -179,6 +180,8 @@ pub(super) struct Bag {
     /// Bytes before the first entry of the stream of properties, and the stream.
     stream: Vec<u8>,
     header: usize,
+    /// The code page of texts that are not in UTF-16, if it is known.
+    pub(super) page: Option<u32>,
     pub(super) texts: Vec<Text>,
 }
 
@@ -191,7 +194,7 @@ impl Bag {
         ole: &mut Ole<'_>,
         at: usize,
         header: usize,
-        (names, page): (&Names, u32),
+        (names, page): (&Names, Option<u32>),
     ) -> Self {
         let stream = ole.named(scan, site, at, PROPERTIES).unwrap_or_default().1;
         let path = ole.file.path(at);
@@ -199,8 +202,13 @@ impl Bag {
         // Some programs begin an inner message as the outermost one, with eight bytes more.
         let is_longer = header == 24 && stream.len().is_multiple_of(ENTRY_BYTES);
         let header = if is_longer { header + 8 } else { header };
-        let mut bag = Self { part, stream, header, texts: Vec::new() };
-        let page = bag.page().unwrap_or(page);
+        let mut bag = Self { part, stream, header, page, texts: Vec::new() };
+        let rtf = ole
+            .file
+            .find(at, RTF_BODY)
+            .and_then(|it| Some(ole.file.content(ole.file.entry(it)?).0));
+        bag.page = of_texts(|id| bag.number(id), rtf.as_deref()).or(page);
+        let mut is_guessed = false;
         for child in ole.file.children(at).to_vec() {
             let Some(entry) = ole.file.entry(child) else { continue };
             let Some((id, kind, is_one)) = value_name(&entry.name) else { continue };
@@ -214,8 +222,16 @@ impl Bag {
                 continue;
             }
             let is_wide = kind & !SEVERAL == UNICODE;
-            let text = if is_wide { utf16(&content) } else { code_page(&content, page) };
+            is_guessed |= !is_wide && bag.page.is_none() && !content.is_ascii();
+            let text = if is_wide {
+                utf16(&content)
+            } else {
+                code_page(&content, bag.page.unwrap_or(1252))
+            };
             bag.add(id, names, text.trim_matches('\0'));
+        }
+        if is_guessed {
+            scan.refuse(site, Some(&bag.part), Kind::Ole, Reason::UnknownLetters);
         }
         bag.check(scan, site, ole, at);
         bag
@@ -250,11 +266,6 @@ impl Bag {
     pub(super) fn number(&self, id: u16) -> Option<u32> {
         let entry = self.entries().find(|entry| u16_at(entry, 2) == Some(id))?;
         u32_at(entry, 8)
-    }
-
-    /// The code page of texts that are not in UTF-16.
-    pub(super) fn page(&self) -> Option<u32> {
-        self.number(0x3ffd)
     }
 
     /// Recipients and attachments that the header of a message promises.

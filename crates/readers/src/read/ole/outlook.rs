@@ -4,9 +4,11 @@ use chrono::DateTime;
 
 use super::compound::Compound;
 use super::le::{code_page, u16_at, u32_at, utf16};
+use super::msg_code_page::{INTERNET_CODE_PAGE, RTF_BODY, decode_html, of_texts};
 use super::msg_properties::PROPERTIES;
 use super::msg_rtf::unpacked;
 use crate::limits::Budget;
+use crate::read::rtf::encapsulated;
 use crate::report::Reason;
 
 /// Seconds from 1601, where Windows counts from, to 1970.
@@ -54,17 +56,17 @@ struct Storage<'f> {
     budget: &'f mut Budget,
     /// The stream of fixed-length properties.
     fixed: Vec<u8>,
-    code_page: u32,
+    code_page: Option<u32>,
 }
 
 impl Message {
     /// `None` if the file is no message.
     ///
     /// # Errors
-    /// It is damaged, encrypted or past a limit.
+    /// It is damaged, encrypted or past a limit, or [`Reason::UnknownLetters`] if nothing tells its code page.
     pub fn read(bytes: &[u8], budget: &mut Budget) -> Result<Option<Self>, Reason> {
         let file = Compound::open(bytes).filter(|file| file.find(0, PROPERTIES).is_some());
-        file.map(|file| Storage::open(&file, 0, budget, 1252)?.message(1)).transpose()
+        file.map(|file| Storage::open(&file, 0, budget, None)?.message(1)).transpose()
     }
 }
 
@@ -73,11 +75,12 @@ impl<'f> Storage<'f> {
         file: &'f Compound<'f>,
         at: usize,
         budget: &'f mut Budget,
-        code_page: u32,
+        code_page: Option<u32>,
     ) -> Result<Self, Reason> {
         let mut storage = Self { file, at, budget, fixed: Vec::new(), code_page };
         storage.fixed = storage.stream(PROPERTIES)?.ok_or(Reason::Broken)?;
-        storage.code_page = storage.number(0x3ffd).unwrap_or(code_page);
+        let rtf = file.find(at, RTF_BODY).and_then(|it| Some(file.content(file.entry(it)?).0));
+        storage.code_page = of_texts(|id| storage.number(id), rtf.as_deref()).or(code_page);
         Ok(storage)
     }
 
@@ -118,10 +121,12 @@ impl<'f> Storage<'f> {
         for id in ids {
             let text = match self.stream(&format!("__substg1.0_{id:04X}001F"))? {
                 Some(wide) => utf16(&wide),
-                None => code_page(
-                    &self.stream(&format!("__substg1.0_{id:04X}001E"))?.unwrap_or_default(),
-                    self.code_page,
-                ),
+                None => {
+                    let bytes =
+                        self.stream(&format!("__substg1.0_{id:04X}001E"))?.unwrap_or_default();
+                    let page = self.code_page.or(bytes.is_ascii().then_some(1252));
+                    code_page(&bytes, page.ok_or(Reason::UnknownLetters)?)
+                }
             };
             if !text.trim_matches(['\0', ' ']).is_empty() {
                 return Ok(Some(text.trim_matches('\0').to_owned()));
@@ -163,14 +168,19 @@ impl<'f> Storage<'f> {
             html: self.html()?,
             ..Message::default()
         };
-        if message.text.is_none()
-            && message.html.is_none()
-            && let Some(packed) = self.stream("__substg1.0_10090102")?
+        if message.html.is_none()
+            && let Some(packed) = self.stream(RTF_BODY)?
         {
-            let (rtf, _) =
-                unpacked(&packed).filter(|(_, is_whole)| *is_whole).ok_or(Reason::Broken)?;
-            self.budget.spend(rtf.len() as u64, packed.len() as u64)?;
-            message.rtf = Some(rtf);
+            match unpacked(&packed).filter(|(_, is_whole)| *is_whole) {
+                Some((rtf, _)) => {
+                    self.budget.spend(rtf.len() as u64, packed.len() as u64)?;
+                    message.html = encapsulated::html(&rtf);
+                    message.rtf =
+                        Some(rtf).filter(|_| message.html.is_none() && message.text.is_none());
+                }
+                None if message.text.is_none() => return Err(Reason::Broken),
+                None => {}
+            }
         }
         let (recipients, attachments) =
             (self.children("__recip_version1.0_"), self.children("__attach_version1.0_"));
@@ -195,10 +205,7 @@ impl<'f> Storage<'f> {
 
     fn html(&mut self) -> Result<Option<String>, Reason> {
         let Some(bytes) = self.stream("__substg1.0_10130102")? else { return self.text(&[0x1013]) };
-        Ok(Some(match self.number(0x3fde).filter(|_| std::str::from_utf8(&bytes).is_err()) {
-            Some(page) => code_page(&bytes, page),
-            None => crate::text::decode(&bytes).0.into_owned(),
-        }))
+        Ok(Some(decode_html(&bytes, self.number(INTERNET_CODE_PAGE))))
     }
 
     fn attachment(&mut self, depth: u32) -> Result<Attachment, Reason> {

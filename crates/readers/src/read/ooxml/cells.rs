@@ -11,7 +11,7 @@ use super::sheet::cursor::Cursor;
 use super::sheet::surface::Surface;
 use super::sheet::{Resources, margins};
 use super::xlsx::Sheet;
-use crate::block::{Block, Place, column_name};
+use crate::block::{Block, Place, Shape, column_name};
 use crate::finding::Channel;
 use crate::notice::Notice;
 use crate::read::rest::Rest;
@@ -181,7 +181,7 @@ impl Cells {
         let channel = if sheet == Channel::Visible { channel } else { sheet };
         let cell = &self.cursor;
         let place = Place { cell: cell.at, ..Place::of(channel) };
-        block.push(place, &cell.formula);
+        block.push(Place { shape: Shape::Formula, ..place }, &cell.formula);
         if !cell.value.is_empty() {
             block.push(place, &cell.inline);
         }

@@ -38,7 +38,7 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, package: &mut Package) {
     let themes = package.names("xl/theme/theme", ".xml");
     let theme = part(themes.first().map_or("", String::as_str));
     let mut resources = Resources::new(part(WORKBOOK), theme, part("xl/styles.xml"));
-    resources.is_viewed = scan.is_viewing();
+    resources.is_displayed = scan.needs_displayed_numbers();
     let sheets = workbook(scan, site, package);
     let mut rest = Rest::default();
     let strings = package.take("xl/sharedStrings.xml").unwrap_or_default();

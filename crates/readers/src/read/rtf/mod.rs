@@ -1,6 +1,7 @@
 //! RTF documents (Rich Text Format Specification 1.9.1): text and what it hides, properties, and
 //! pictures and objects as files of their own.
 
+pub(super) mod encapsulated;
 mod lex;
 mod look;
 mod object;
@@ -37,7 +38,8 @@ const SHOWN_BYTES_MAX: usize = 1 << 10;
 /// Reads a document.
 pub(super) fn read(scan: &mut Scan<'_>, site: &Site, bytes: &[u8]) {
     scan.was_read(site, Kind::Rtf, bytes, None);
-    let mut reader = Reader::new();
+    let html = encapsulated::html(bytes);
+    let mut reader = Reader { is_from_html: html.is_some(), ..Reader::new() };
     let mut words = Words::new(bytes);
     let mut lexer = Lexer::new(bytes);
     loop {
@@ -67,6 +69,9 @@ pub(super) fn read(scan: &mut Scan<'_>, site: &Site, bytes: &[u8]) {
         reader.other.field(Place::of(channel), "control word", &word);
     }
     reader.finish(scan, site);
+    if let Some(html) = html {
+        object::page(scan, &site.inner("page.html"), &html);
+    }
 }
 
 /// What follows the last group is no part of the document.
@@ -86,8 +91,6 @@ struct Group {
     /// Characters after a `\u` that stand for the same.
     fallback: usize,
     font: i32,
-    /// Whether text here only repeats the markup that the document was made from.
-    is_repeated: bool,
     /// Whether the group began something that is gathered.
     is_gathered: bool,
     /// Nothing stood in the group yet.
@@ -111,8 +114,7 @@ struct Reader {
     /// Whether something was made of the last token.
     is_understood: bool,
     plain: Plain,
-    /// The page that the document was made from, if it was.
-    html: Option<String>,
+    is_from_html: bool,
     groups: Vec<Group>,
     gathered: Vec<Gathered>,
     /// Text that does not show as it stands, since the last change of look.
@@ -139,7 +141,6 @@ impl Reader {
             look: Look::default(),
             fallback: 1,
             font: 0,
-            is_repeated: false,
             is_gathered: false,
             is_new: false,
             is_starred: false,
@@ -149,7 +150,7 @@ impl Reader {
             other: Block::new("document"),
             is_understood: true,
             plain: Plain::default(),
-            html: None,
+            is_from_html: false,
             groups: vec![group],
             gathered: Vec::new(),
             run: None,
@@ -285,12 +286,7 @@ impl Reader {
             "pc" | "pca" => self.page = 850,
             "trowd" => self.has_cell_ground = false,
             "clcbpat" => self.has_cell_ground |= Look::cell_ground(number, &self.colours),
-            "htmlrtf" => {
-                if let Some(group) = self.group() {
-                    group.is_repeated = number != Some(0);
-                }
-            }
-            "fromhtml" => drop(self.html.get_or_insert_default()),
+            "htmlrtf" | "fromhtml" => {}
             _ => match character(word) {
                 Some(c) => self.push(scan, site, c.encode_utf8(&mut [0; 4])),
                 None => self.is_understood = false,
@@ -436,9 +432,7 @@ impl Reader {
             }
             return;
         };
-        if let Some(html) = self.html.as_mut().filter(|_| !group.is_repeated) {
-            html.push_str(&text.replace('&', "&amp;").replace('<', "&lt;"));
-        }
+
         let same = self.run.as_ref().map(|(known, _)| known.id());
         if same != notice.map(Notice::id) {
             self.flush_run(scan, site);
@@ -485,10 +479,7 @@ impl Reader {
             }
             return;
         };
-        let is_repeated = self.group().is_some_and(|group| group.is_repeated);
-        if let Some(html) = self.html.as_mut().filter(|_| !is_repeated) {
-            html.push('\n');
-        }
+
         let place = self.place(channel);
         if let Some(gathered) = self.gathered.last_mut() {
             let text = std::mem::take(&mut gathered.text);
@@ -510,8 +501,9 @@ impl Reader {
                 self.is_spent = !object::read(scan, site, purpose, &name, &content, is_cut);
             }
         }
-        if purpose == Purpose::Markup {
-            return self.html.get_or_insert_default().push_str(&text);
+        // It is read with the page that it belongs to.
+        if purpose == Purpose::Markup && self.is_from_html {
+            return;
         }
         let text = text.trim_matches(['\0', ' ', '\r', '\n']);
         let place = self.place(purpose.channel());
@@ -587,9 +579,6 @@ impl Reader {
             self.end(scan, site);
         }
         unread::search(scan, site, &self.block, &self.other);
-        if let Some(html) = self.html {
-            object::page(scan, &site.inner("page.html"), &html);
-        }
     }
 }
 

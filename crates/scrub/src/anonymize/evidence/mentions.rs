@@ -209,9 +209,11 @@ impl Reading<'_> {
         for line in self.text.split(['\n', '\t']).filter(|_| self.is_english) {
             let seconds =
                 line.split(' ').skip(1).map(|it| it.trim_end_matches(|c: char| !c.is_alphabetic()));
-            let pairs = line.split(' ').zip(seconds).filter(|(first, second)| {
-                second.starts_with(char::is_uppercase) && is_name(first) && is_name(second)
-            });
+            let pairs = line.split(' ').map(|it| it.trim_start_matches('"')).zip(seconds).filter(
+                |(first, second)| {
+                    second.starts_with(char::is_uppercase) && is_name(first) && is_name(second)
+                },
+            );
             self.seen
                 .pairs
                 .extend(pairs.map(|(first, second)| (first.to_owned(), second.to_owned())));
@@ -223,7 +225,12 @@ impl Reading<'_> {
             if self.language == Some(Lang::Fra) && self.text[range.clone()].starts_with("M. ") {
                 range.start += "M. ".len();
             }
-            range = self.across_lines(range);
+            if self.cell_end(&range).is_none() {
+                range = self.across_lines(range);
+            }
+        }
+        if self.cell_end(&range).is_some_and(|end| end < range.end) {
+            return;
         }
         let title = self.text[range.clone()].split_once(' ');
         if let Some((_, rest)) = title.filter(|it| is_document_title(it.0)) {
@@ -251,7 +258,8 @@ impl Reading<'_> {
             let mention = Mention::of(label, signs);
             let english = if self.is_english { sign::ENGLISH } else { 0 }
                 | if self.is_prose { sign::PROSE } else { 0 };
-            self.seen.name(name, Mention { signs: signs | english, ..mention });
+            let data = if self.is_in_data(&range) { sign::DATA } else { 0 };
+            self.seen.name(name, Mention { signs: signs | english | data, ..mention });
             self.names.push(range);
         }
     }
@@ -508,7 +516,7 @@ impl Reading<'_> {
                 }
             } else if short.chars().all(|c| is_script(c) || c == ' ')
                 || is_short_for(short, full)
-                || is_defined && vocabulary.is_rare(short)
+                || (is_defined || is_ticker_of(short, full)) && vocabulary.is_rare(short)
             {
                 self.seen.aliases.insert((short.to_owned(), words.join(" ")));
                 // A text that gives an organization a short name is about it.
@@ -528,18 +536,21 @@ impl Reading<'_> {
                 if is_listed {
                     self.mention(name, Label::Person, sign::CUE);
                     // It may be a job title, which only the English dictionary tells.
-                    if self.is_prose
-                        || self.is_english
-                            && short.is_ascii()
-                            && short.starts_with(char::is_alphabetic)
-                        || is_upper(short)
-                    {
+                    if self.is_prose || is_upper(short) {
                         self.mention(term.range(), Label::Organization, sign::CUE);
                     }
                 }
             }
         }
     }
+}
+
+/// Whether a term is a few capitals that begin as a name does, and that the name has too.
+fn is_ticker_of(short: &str, full: &str) -> bool {
+    let full = full.to_uppercase();
+    (3..=5).contains(&short.len())
+        && short.chars().all(|c| c.is_ascii_uppercase() && full.contains(c))
+        && full.starts_with(&short[..1])
 }
 
 /// Whether a term is made of a name's initials, or is its beginning.

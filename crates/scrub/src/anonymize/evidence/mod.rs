@@ -2,6 +2,7 @@
 //! what all files said together.
 
 mod contacts;
+mod data;
 mod mentions;
 mod phrases;
 mod references;
@@ -9,9 +10,10 @@ mod rosters;
 mod tokens;
 mod values;
 
+pub(crate) use self::data::Columns;
 pub(super) use self::mentions::{is_role, pattern};
 pub(super) use self::phrases::is_opener;
-pub(super) use self::tokens::Usage;
+pub(super) use self::tokens::{Usage, is_month_of_date};
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -23,7 +25,6 @@ use super::plan::EntityKind;
 use super::vocabulary::Vocabulary;
 use crate::block::Block;
 use crate::finding::Channel;
-use crate::read::office::words::PART_NAME;
 use crate::recognize::Label;
 use crate::scan::Scanner;
 use crate::search::{Hit, What};
@@ -57,6 +58,8 @@ pub(super) mod sign {
     pub(crate) const ENGLISH: u16 = 1 << 9;
     /// That prose is long enough to tell its language.
     pub(crate) const PROSE: u16 = 1 << 10;
+    /// It occurs in a date, a column of like values, a formula or a command.
+    pub(crate) const DATA: u16 = 1 << 11;
 }
 
 /// Everything that was seen of one phrase.
@@ -127,6 +130,12 @@ pub(super) struct Seen {
     /// Forms of the listed names, each with its kind and the name as it was listed.
     pub(super) named: BTreeSet<(String, EntityKind, String)>,
     pub(super) tokens: tokens::Tokens,
+    /// The name of a column, by each of its cells and their words.
+    columns: BTreeMap<String, String>,
+    /// The cells of columns of like values and the strings of formulas, folded.
+    pub(super) data: BTreeSet<String>,
+    /// Standard accounts of servers, each with its `@`.
+    pub(super) logins: BTreeSet<String>,
     /// Bytes of text in each other language, by its English name.
     languages: BTreeMap<&'static str, usize>,
     /// Dictionary words that occur in lower case.
@@ -135,6 +144,8 @@ pub(super) struct Seen {
     pub(super) rare: BTreeMap<String, u32>,
     /// Neighboring words of English text that can only be names.
     pub(super) pairs: BTreeSet<(String, String)>,
+    /// The same of mailboxes, where no list has either word.
+    pub(super) mailbox_pairs: BTreeSet<(String, String)>,
     /// What code imports, and the names under which it is published.
     pub(super) imports: BTreeSet<String>,
     pub(super) packages: BTreeSet<String>,
@@ -186,6 +197,19 @@ impl Seen {
         }
         self.tokens.merge(other.tokens);
         self.named.extend(other.named);
+        for (value, column) in other.columns {
+            let is_full = self.columns.len() >= WORDS_MAX;
+            match self.columns.get_mut(&value) {
+                Some(known) if column < *known => *known = column,
+                None if !is_full => _ = self.columns.insert(value, column),
+                _ => {}
+            }
+        }
+        if self.data.len() < WORDS_MAX {
+            self.data.extend(other.data);
+        }
+        self.logins.extend(other.logins);
+        self.mailbox_pairs.extend(other.mailbox_pairs);
         for (language, bytes) in other.languages {
             let known = self.languages.entry(language).or_default();
             *known = known.saturating_add(bytes);
@@ -278,12 +302,15 @@ struct Reading<'t> {
     /// Where names and values stand.
     names: Vec<Range<usize>>,
     values: Vec<Range<usize>>,
+    /// Where cells and data stand, in order.
+    cells: Vec<Range<usize>>,
+    data: Vec<Range<usize>>,
 }
 
 impl<'t> Reading<'t> {
     fn new(scanner: &'t Scanner, text: &'t str, hits: &'t [Hit]) -> Self {
         let (vocabulary, seen) = (Vocabulary(scanner.rules.detector.lexicon()), Seen::default());
-        let (names, values) = (Vec::new(), Vec::new());
+        let (names, values, cells, data) = Default::default();
         Self {
             scanner,
             vocabulary,
@@ -297,6 +324,8 @@ impl<'t> Reading<'t> {
             seen,
             names,
             values,
+            cells,
+            data,
         }
     }
 
@@ -319,7 +348,8 @@ impl<'t> Reading<'t> {
         }
     }
 
-    fn read(mut self) -> Seen {
+    fn read(mut self, columns: Columns) -> Seen {
+        self.data(columns);
         self.language =
             (!self.is_source).then(|| crate::english::other_language(self.text)).flatten();
         self.seen.languages.extend(self.language.map(|it| (it.eng_name(), self.text.len())));
@@ -373,7 +403,7 @@ fn is_beside(between: &str) -> bool {
 
 impl Scanner {
     /// Takes a text of the file with this name, if a plan is being made.
-    pub(crate) fn observe(&self, file: &str, text: &str, hits: &[Hit]) {
+    pub(crate) fn observe(&self, file: &str, text: &str, hits: &[Hit], columns: Columns) {
         let Some(evidence) = &self.evidence else { return };
         let mut reading = Reading::new(self, text, hits);
         reading.is_source = code::is_source(file);
@@ -382,7 +412,7 @@ impl Scanner {
             reading.seen.packages.extend(code::package(file, text));
             reading.seen.identifiers.extend(code::identifiers(text));
         }
-        let seen = if code::is_lock_file(file) { reading.seen } else { reading.read() };
+        let seen = if code::is_lock_file(file) { reading.seen } else { reading.read(columns) };
         evidence.with(|all| all.merge(seen));
     }
 
@@ -415,28 +445,9 @@ impl Scanner {
         let mut hits = [hits, names].concat();
         hits.sort_unstable();
         let mut reading = Reading::new(self, block.text(), &hits);
-        reading.is_copied = block.each().any(|(place, text)| match place.channel {
-            // The reader of PDF files names their images after the page.
-            Channel::FileName => {
-                block.field_name(place) != Some(PART_NAME) && !text.starts_with("page ")
-            }
-            channel => crate::gather::is_read(channel) || channel == Channel::PictureText,
-        });
-        for (place, text) in block.each().filter(|(place, _)| place.field > 0) {
-            match block.locate(&[], place).field.as_deref() {
-                Some("Company") => {
-                    reading.seen.name(text, Mention::of(Label::Organization, sign::CUE))
-                }
-                // Programs name themselves as authors too.
-                Some("creator" | "lastModifiedBy" | "Author" | "author")
-                    if text.contains(' ') && !text.contains('(') =>
-                {
-                    reading.seen.author(reading.vocabulary, text)
-                }
-                _ => {}
-            }
-        }
-        let seen = reading.read();
+        reading.is_copied =
+            block.each().any(|(place, text)| crate::received::is_shown(block, place, text));
+        let seen = reading.read(Columns::of(block));
         evidence.with(|all| all.merge(seen));
     }
 }

@@ -12,6 +12,8 @@ use crate::anonymize::forms::split;
 use crate::anonymize::vocabulary::{is_form, is_public};
 use crate::recognize::Label;
 
+static DISPLAY_NAME: LazyLock<Regex> =
+    LazyLock::new(|| pattern(r#""(?P<name>[^"\n<>@]{3,60})" <[^@\s<>]+@"#));
 static ATTENDEES: LazyLock<Regex> = LazyLock::new(|| {
     pattern(concat!(
         r"(?mi)^\W{0,3}(?:attendees|attendance|attending|present|participants|apologies|absent|regrets|directors|guests|minute taker|scribe",
@@ -154,6 +156,11 @@ impl Reading<'_> {
 
     fn labelled_lines(&mut self) {
         let text = self.text;
+        for name in DISPLAY_NAME.captures_iter(text).filter_map(|it| it.name("name")) {
+            if name.as_str().contains(' ') && self.is_person(&name.range()) {
+                self.mention(name.range(), Label::Person, sign::CUE);
+            }
+        }
         for list in ATTENDEES.captures_iter(text).filter_map(|it| it.name("list")) {
             for item in SEPARATOR.split(list.as_str()) {
                 let start = item.as_ptr().addr() - text.as_ptr().addr();

@@ -65,15 +65,30 @@ static AMOUNT: LazyLock<Regex> = LazyLock::new(|| {
         r"(?:[$£€¥]|\b(?:EUR|USD|GBP|CHF) ?){NUMBER}{scale}|\b{NUMBER}{scale} ?{unit}"
     ))
 });
-static DATE: LazyLock<Regex> = LazyLock::new(|| {
-    let month = format!(
+fn month() -> String {
+    format!(
         r"(?:{MONTHS})(?:uary|ruary|ch|il|e|y|ust|t|tember|ober|ember|uar|ruar|z|i|ier|embre|obre)?\b"
-    );
+    )
+}
+
+static MONTH: LazyLock<Regex> = LazyLock::new(|| pattern(&format!("(?i)^{}$", month())));
+static DATE: LazyLock<Regex> = LazyLock::new(|| {
+    let month = month();
     let day = r"[0-9]{1,2}(?:st|nd|rd|th|\.)?";
     pattern(&format!(
         r"\b(?:{day} {month}(?: [12][0-9]{{3}})?|{month} [0-9]{{1,2}}(?:st|nd|rd|th)?(?:, [12][0-9]{{3}})?\b|[12][0-9]{{3}}-[01][0-9]-[0-3][0-9]\b|[0-3]?[0-9][./][0-3]?[0-9][./][12][0-9]{{3}}\b)"
     ))
 });
+
+/// Whether a range is the name of a month beside a day or a year.
+pub(in crate::anonymize) fn is_month_of_date(text: &str, range: &Range<usize>) -> bool {
+    let (before, after) = (text[..range.start].trim_end_matches(' '), &text[range.end..]);
+    let day = ["st", "nd", "rd", "th", ".", "-"].iter().find_map(|it| before.strip_suffix(it));
+    let is_digit = |c: char| c.is_ascii_digit();
+    (day.unwrap_or(before).ends_with(is_digit)
+        || after.trim_start_matches([' ', '-']).starts_with(is_digit))
+        && MONTH.is_match(&text[range.clone()])
+}
 
 /// Whether a letter belongs to a script without capitals, in which a name looks like any other word.
 fn is_caseless(c: char) -> bool {

@@ -18,6 +18,10 @@ const SKIPPED: [&str; 11] = [
     "age", "date", "email-code-host", "name", "nationality", "organisation", "person", "place", "post-code", "swift", "user-name",
 ];
 
+/// The accounts that the images of cloud servers come with.
+const LOGINS: [&str; 8] =
+    ["azureuser", "bitnami", "centos", "cloud-user", "debian", "ec2-user", "fedora", "ubuntu"];
+
 impl Seen {
     pub(in crate::anonymize) fn finding(
         &mut self,
@@ -99,6 +103,20 @@ impl Seen {
         }
     }
 
+    /// A server's standard account identifies nobody, and neither does its provider's domain or a placeholder.
+    fn login(&mut self, account: &str, host: &str) {
+        let (domain, label) = vocabulary::registered(host);
+        let machine = host.split('.').next().unwrap_or(host);
+        let is_placeholder = label.bytes().all(|it| it == b'x');
+        if !is_placeholder && !vocabulary::is_public(label) {
+            return self.value(EntityKind::Domain, domain, !stand_in::is_reserved_host(host));
+        }
+        self.logins.insert(format!("{account}@"));
+        if !is_placeholder && host != domain {
+            self.value(EntityKind::Identifier, machine, true);
+        }
+    }
+
     /// An address also names its domain, and often a person.
     fn email(&mut self, vocabulary: Vocabulary<'_>, address: &str) {
         let Some((mailbox, host)) = address.rsplit_once('@') else {
@@ -106,6 +124,10 @@ impl Seen {
             return self.value(EntityKind::Secret, address, true);
         };
 
+        let host = host.to_lowercase();
+        if LOGINS.contains(&mailbox) {
+            return self.login(mailbox, &host);
+        }
         self.value(EntityKind::Email, &address.to_lowercase(), true);
         let is_name = |word: &&str| {
             word.len() > 2
@@ -118,14 +140,16 @@ impl Seen {
         let is_listed =
             |name: &String| vocabulary.is_given_name(name) || vocabulary.is_surname(name);
         let has_initial = parts.iter().any(|part| part.len() == 1);
-        let is_person = names.len() > 1 || has_initial || names.iter().any(is_listed);
         if !names.is_empty()
-            && is_person
             && ((2..=3).contains(&parts.len()) || vocabulary.is_given_name(mailbox))
         {
-            self.name(&names.join(" "), Mention::of(Label::Person, sign::MAILBOX));
+            // Two unusual words may as well name a team and a product.
+            if has_initial || names.iter().any(is_listed) {
+                self.name(&names.join(" "), Mention::of(Label::Person, sign::MAILBOX));
+            } else if let [first, .., last] = names.as_slice() {
+                self.mailbox_pairs.insert((first.clone(), last.clone()));
+            }
         }
-        let host = host.to_lowercase();
         if vocabulary::is_host(&host)
             && !vocabulary::is_mail_provider(&host)
             && !stand_in::is_reserved_host(&host)

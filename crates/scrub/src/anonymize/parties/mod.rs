@@ -112,7 +112,12 @@ impl<'s> Parties<'s> {
         let staying = staying.into_iter().filter(|row| !is_listed(row));
         suggested.extend(remaining);
         suggested.sort_by_cached_key(|row| (row.group(), Reverse(remaining::rarity(&row.value))));
-        for row in packages.chain(suggested).chain(staying) {
+        let logins = self.seen.logins.iter().map(|login| Row {
+            action: Action::Keep,
+            reason: Reason::Login.text().to_owned(),
+            ..Row::new(EntityKind::Identifier, login.as_str())
+        });
+        for row in packages.chain(logins).chain(suggested).chain(staying) {
             self.add(row, false);
         }
     }

@@ -22,6 +22,8 @@ use crate::rules::Rule;
 pub(crate) const RULE: &str = "personal.stand-in";
 
 const SECRET: &str = "ExampleSecret";
+/// What replaces a passage that has no other wording.
+const OMITTED: &str = "[omitted]";
 
 /// Most words of an organization's stand-in, besides its legal form.
 const WORDS_MAX: usize = 3;
@@ -245,7 +247,9 @@ impl<'l> StandIns<'l> {
                 .map(|main| rows[*main].clone());
             let row = &mut rows[at];
             // A later file may name a real person like an earlier stand-in.
-            if split(&row.stand_in).into_iter().any(names::is_invented) && is_planned(&row.stand_in)
+            if !row.is_passage()
+                && split(&row.stand_in).into_iter().any(names::is_invented)
+                && is_planned(&row.stand_in)
             {
                 self.words.retain(|_, with| !is_planned(with));
                 row.stand_in.clear();
@@ -332,7 +336,8 @@ impl<'l> StandIns<'l> {
         let value = row.value.as_str();
         match row.kind {
             EntityKind::Image | EntityKind::Area => String::new(),
-            _ if row.quoted_as() == Some(Group::Passage) => "[omitted]".to_owned(),
+            EntityKind::Passage => OMITTED.to_owned(),
+            _ if row.quoted_as() == Some(Group::Passage) => OMITTED.to_owned(),
             _ if row.quoted_as() == Some(Group::Date) => "[date]".to_owned(),
             _ if row.quoted_as() == Some(Group::Amount) => rewrite(value, |_, word| {
                 if word.contains(char::is_numeric) { self.digits(word) } else { word.to_owned() }

@@ -240,7 +240,7 @@ fn is_date_cell(text: &str, hit: &Hit) -> bool {
 }
 
 /// The table, row and column of a piece. Sheets are table 0.
-fn position(place: Place) -> Option<(u32, u32, u32)> {
+pub(crate) fn position(place: Place) -> Option<(u32, u32, u32)> {
     match (place.shape, place.cell) {
         _ if place.field != 0 || place.channel == Channel::Comment => None,
         (Shape::Cell(table, row, column), _) => Some((table.into(), row.into(), column.into())),

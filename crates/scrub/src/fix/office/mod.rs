@@ -1,6 +1,6 @@
 //! What the fixers of Office Open XML and OpenDocument share.
 
-pub(super) mod formula;
+pub(crate) mod formula;
 pub(super) mod markup;
 pub(super) mod pixels;
 pub(super) mod rename;

@@ -8,6 +8,7 @@ use super::workbook::{NameKind, Workbook};
 use crate::anonymize::Edit;
 use crate::fix::Job;
 use crate::read::office::address::cell_of;
+use crate::read::office::words::is_format_words;
 use crate::read::ooxml::sheet::{margins, numbers};
 
 /// The longest names that Excel accepts.
@@ -23,6 +24,8 @@ pub(crate) enum Syntax {
     /// An identifier, such as a bookmark.
     Name,
     Font,
+    /// Any other attribute. It may be a keyword, so only a distinctive name or a term is replaced.
+    Unknown,
     Link,
     /// The path of a part of the package.
     Path,
@@ -80,7 +83,8 @@ impl Renamer {
             Syntax::Text => job.replace(text).into_owned(),
             Syntax::Value => value(job, text)?,
             Syntax::Name => job.replace_name(text).into_owned(),
-            Syntax::Font => job.replace_font(text).into_owned(),
+            Syntax::Unknown if is_format_words(text) => return None,
+            Syntax::Font | Syntax::Unknown => job.replace_font(text).into_owned(),
             Syntax::Link => self.link(job, text)?,
             Syntax::Path => path(job, text),
             Syntax::Field => field(job, text),

@@ -46,7 +46,7 @@ impl Editor {
         Ok(match kind {
             Kind::Docx => Self::Docx(Box::new(docx::Document::of(package))),
             Kind::Xlsx => {
-                let book = xlsx::Book::of(package, job.hidden, tally)?;
+                let book = xlsx::Book::of(package, job, tally)?;
                 book.erase(package, tally);
                 Self::Xlsx(Box::new(book))
             }

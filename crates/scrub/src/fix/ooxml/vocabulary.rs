@@ -141,8 +141,14 @@ impl Vocabulary for OfficeOpenXml {
             | (_, "totalsRowLabel" | "customList" | "defaultTableStyle" | "defaultPivotStyle") => {
                 Syntax::Text
             }
+            ("slicerStyle" | "timelineStyle", "name")
+            | ("slicer" | "timeline", "style")
+            | (_, "defaultSlicerStyle" | "defaultTimelineStyle") => Syntax::Text,
             _ if name.ends_with("Caption") || name.ends_with("CellStyle") => Syntax::Text,
-            _ => return None,
+            (_, "id" | "uri" | "Id" | "Type" | "Target" | "ContentType" | "PartName") => {
+                return None;
+            }
+            _ => Syntax::Unknown,
         })
     }
 }

@@ -279,6 +279,7 @@ impl AuditService {
                     &payload,
                     SignedStatement::parse_entry(&entry.entry)?.header(),
                 );
+                let directory = record.as_ref().map_or(PACK_DIRECTORY, TypedRecord::pack_directory);
                 // A contractor gets the records of their own consent and answers.
                 if !request.reader.is_shown_all()
                     && record
@@ -288,7 +289,7 @@ impl AuditService {
                 }
                 let statement =
                     self.releases.transparent_entry(&entry, snapshot, Some(payload), true).await?;
-                records.push((format!("{PACK_DIRECTORY}{:08}.cose", entry.index.0), statement));
+                records.push((format!("{directory}{:08}.cose", entry.index.0), statement));
             }
         }
         let is_production = is_production && dossier.index.natives;

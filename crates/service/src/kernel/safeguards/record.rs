@@ -148,6 +148,7 @@ pub(crate) struct Setting {
 pub(crate) enum Rule {
     OriginalsForbidden,
     DecisionsRequired,
+    ApprovalRequired,
 }
 
 /// A member is about to remove or replace a passkey, a passphrase or a webhook. No entry records that either.

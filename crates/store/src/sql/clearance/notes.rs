@@ -1,4 +1,4 @@
-//! Notes on files, and the programs that require decisions.
+//! Notes on files, and the programs that require decisions or approval.
 
 use attestry_proof::hash::Hash;
 use futures_util::FutureExt as _;
@@ -10,9 +10,13 @@ use crate::{
     db,
     sql::{
         ledger::SqlLedger,
+        legal::effects::DECIDE_AGAIN,
         read::{corrupt, index_of, number},
     },
 };
+
+const ACCEPTED: &str =
+    "SELECT id FROM submissions WHERE program = ? AND review_accepted = 1 AND cleared = 0";
 
 impl FileNotes for SqlLedger {
     fn add_notes<'a>(&'a self, submission: Uuid, notes: &'a [SealedNote]) -> Answer<'a, ()> {
@@ -61,5 +65,41 @@ impl FileNotes for SqlLedger {
             .bind(required)
             .bind(program);
         async move { Ok(query.execute(&self.writer).await?.rows_affected() == 1) }.boxed()
+    }
+
+    fn requires_approval<'a>(&'a self, program: &'a str) -> Answer<'a, bool> {
+        let query = db::query("SELECT name FROM programs WHERE name = ? AND requires_approval = 1")
+            .bind(program);
+        async move { Ok(query.fetch_optional(&self.readers).await?.is_some()) }.boxed()
+    }
+
+    fn set_requires_approval<'a>(&'a self, program: &'a str, required: bool) -> Answer<'a, bool> {
+        async move {
+            let mut transaction = self.writer.begin().await?;
+            let query = db::query("UPDATE programs SET requires_approval = ? WHERE name = ?");
+            let changed = query.bind(required).bind(program).execute(&mut *transaction).await?;
+            if !required {
+                let sql = format!("{DECIDE_AGAIN} ({ACCEPTED})");
+                db::query(sqlx::AssertSqlSafe(sql))
+                    .bind(program)
+                    .execute(&mut *transaction)
+                    .await?;
+            }
+            transaction.commit().await?;
+            Ok(changed.rows_affected() == 1)
+        }
+        .boxed()
+    }
+
+    fn accepted_and_uncleared<'a>(&'a self, program: &'a str) -> Answer<'a, Vec<Uuid>> {
+        async move {
+            let query =
+                db::query_scalar(sqlx::AssertSqlSafe(format!("{ACCEPTED} ORDER BY opened_index")));
+            let ids: Vec<Vec<u8>> = query.bind(program).fetch_all(&self.readers).await?;
+            ids.iter()
+                .map(|id| Uuid::from_slice(id).map_err(|_| corrupt("submission", 0)))
+                .collect()
+        }
+        .boxed()
     }
 }

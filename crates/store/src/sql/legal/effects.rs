@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// What is cleared while a hold or a case is on it is decided again, and so is what may be again.
-pub(super) const DECIDE_AGAIN: &str =
+pub(in crate::sql) const DECIDE_AGAIN: &str =
     "UPDATE submissions SET decision_due = 1 WHERE withdrawn = 0 AND ordered_index IS NULL AND
     (cleared <> 0 OR (review_accepted = 1 AND review_index > attested_index)) AND id IN ";
 

@@ -11,6 +11,8 @@ pub(super) struct Decided {
     pub(super) kept: List,
     /// The detail of each is its kind.
     pub(super) passages: List,
+    /// Files from which the second reader named a client.
+    pub(super) recognized: List,
     /// Files that came without decisions.
     pub(super) unknown: List,
     /// Files that the second reader has not read in full. The detail of each says how much it read.
@@ -49,8 +51,15 @@ impl List {
 impl From<DecisionsInfo> for Decided {
     fn from(info: DecisionsInfo) -> Self {
         let mut all = Self { files: info.files.len(), ..Self::default() };
-        for FileDecisionsInfo { path, undecided_count, undecided, kept, read, passages } in
-            info.files
+        for FileDecisionsInfo {
+            path,
+            undecided_count,
+            undecided,
+            kept,
+            read,
+            recognized,
+            passages,
+        } in info.files
         {
             match undecided_count {
                 Some(count) => all.undecided.total += count - undecided.len(),
@@ -59,6 +68,9 @@ impl From<DecisionsInfo> for Decided {
             undecided.into_iter().for_each(|item| all.undecided.add(&path, item, String::new()));
             kept.into_iter().for_each(|item| all.kept.add(&path, item, String::new()));
             passages.into_iter().for_each(|it| all.passages.add(&path, it.quote, it.kind));
+            if recognized {
+                all.recognized.add(&path, String::new(), String::new());
+            }
             all.is_read |= read != "nothing";
             if read != "all" {
                 all.unread.add(&path, String::new(), read);

@@ -10,7 +10,7 @@ mod verdict;
 pub(crate) mod view;
 
 use askama::Template;
-use attestry_api::problem::Problem;
+use attestry_api::{intake::decisions::ApprovalInfo, problem::Problem};
 use attestry_http::{
     App, AppState, auth::Caller, purpose::session_method,
     routes::intake::submissions::submission_id,
@@ -46,6 +46,7 @@ use self::{
     names::{NameList, NamesQuery},
 };
 use crate::{
+    act::Act,
     frame::{Frame, Kept},
     identity::session::to_sign_in,
     intake::submission::{erased_among, size, status},
@@ -106,6 +107,9 @@ struct ReviewPage<'a> {
     decided: decisions::Decided,
     /// Whether the program requires decisions that are missing.
     is_undecided: bool,
+    /// Set if the program requires approval of recognized or unread work.
+    approval: Option<ApprovalInfo>,
+    may_approve: bool,
     /// The hashes of listed files that have been erased.
     erased: std::collections::BTreeSet<String>,
     has_model: bool,
@@ -254,6 +258,22 @@ pub(crate) async fn draft(
     Ok(f.show_as(status, Kept::No, &page))
 }
 
+/// `POST /review/{id}/approval`.
+pub(crate) async fn approve(
+    State(app): App,
+    Path(id): Path<String>,
+    act: Act,
+) -> Result<Response, Problem> {
+    let id = submission_id(&id)?;
+    let version = act
+        .typed
+        .get("version")
+        .parse()
+        .map_err(|_| Problem::malformed("`version` must be a number"))?;
+    app.service.clearance.approve(&act.key, id, version).await?;
+    Ok(Redirect::to(&format!("/review/{id}#approval")).into_response())
+}
+
 /// The text that reviewers sign.
 fn certification(app: &AppState) -> Option<ClauseView> {
     app.service.policies().clauses().current("review", sign::LOCALE).map(ClauseView::of)
@@ -318,6 +338,12 @@ async fn page<'a>(
     if !waivable.is_empty() && service.clearance.waivable(key, id).await.is_err() {
         waivable.clear();
     }
+    let approval = match service.clearance.requires_approval(&told.record.program).await? {
+        true => service.clearance.approval(key, id).await?,
+        false => None,
+    };
+    let may_approve = approval.as_ref().is_some_and(|it| it.is_waiting)
+        && service.clearance.waivable(key, id).await.is_ok();
     let mut ids = vec![id];
     ids.extend(obstacles.raised.iter().flat_map(|it| &it.others));
     let titles = SubmissionNames::load(app, f, &ids).await?;
@@ -325,7 +351,7 @@ async fn page<'a>(
     let scan = told.scan.as_ref().map(|scan| findings::scanned(scan, &kinds, &told.attested, from));
     let is_routine = told.record.current_review().is_none()
         && is_unflagged(&obstacles)
-        && decided.passages.total == 0
+        && decided.passages.total + decided.recognized.total == 0
         && scan.iter().flat_map(|it| &it.groups).all(|it| it.open == 0);
     let (shared, statements) = summaries(&told.attested);
     Ok(ReviewPage {
@@ -354,6 +380,8 @@ async fn page<'a>(
         is_undecided: decided.undecided.total + decided.unknown.total > 0
             && service.intake.requires_decisions(&told.record.program).await?,
         decided,
+        approval,
+        may_approve,
         routine: certification(app).filter(|_| is_routine),
         titles,
         has_model: service.has_name_model(),

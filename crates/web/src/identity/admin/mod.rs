@@ -43,6 +43,7 @@ pub(crate) fn routes() -> Router<AppState> {
         .route("/program/join", post(invite::join))
         .route("/program/originals", post(terms::originals))
         .route("/program/decisions", post(terms::decisions))
+        .route("/program/approval", post(terms::approval))
         .route("/program/sign-in", post(terms::sign_in))
         .route("/program/agreement", get(agreement::show).post(agreement::set))
         .route("/program/approvals", get(approvals::show).post(approvals::request))

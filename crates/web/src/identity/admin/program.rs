@@ -52,6 +52,7 @@ struct ProgramPage<'a> {
     may_set_retention: bool,
     allows_originals: bool,
     requires_decisions: bool,
+    requires_approval: bool,
     sign_in: SignInStatus,
     lacks_browser_module: bool,
     /// For whoever runs the service: whether some public notices would reach no one.
@@ -162,6 +163,7 @@ pub(super) async fn show(
         may_set_retention: may(Action::SetRetention),
         allows_originals,
         requires_decisions: app.service.intake.requires_decisions(program).await?,
+        requires_approval: app.service.clearance.requires_approval(program).await?,
         sign_in: if is_named {
             app.service.identity.sign_in_status(key, program).await?
         } else {

@@ -111,6 +111,14 @@ pub(super) async fn decisions(State(app): App, act: Act) -> Result<Response, Pro
     Ok(Redirect::to("/program#decisions").into_response())
 }
 
+/// `POST /program/approval`.
+pub(super) async fn approval(State(app): App, act: Act) -> Result<Response, Problem> {
+    let required = act.typed.get("required").parse::<bool>();
+    let required = required.map_err(|_| Problem::malformed("`required` must be true or false"))?;
+    app.service.clearance.set_requires_approval(&act.key, &act.key.program, required).await?;
+    Ok(Redirect::to("/program#approval").into_response())
+}
+
 /// `POST /program/sign-in`.
 pub(super) async fn sign_in(State(app): App, act: Act) -> Result<Response, Problem> {
     let hours = act

@@ -1,11 +1,12 @@
 // The anonymization step. It turns the originals into the files to submit, and shows what they are still waiting for.
 
+import { endClientName, partyName } from "./answers.js";
 import { fitting, originals } from "./choose.js";
 import { all, appendSome, at, messageOf, radios, say, toggle } from "./dom.js";
 import { draft, isOnDevice, save, saveFiles, start, stored } from "./draft.js";
 import { placeLines, showFindings } from "./findings.js";
 import { element, form } from "./service.js";
-import { ROLES, current, inputs, isBlocking, keyOf, lacksStandIn, unchecked } from "./state.js";
+import { ROLES, current, idOf, inputs, isBlocking, keyOf, lacksStandIn, unchecked } from "./state.js";
 
 /** @typedef {import("./state.js").Prepared} Prepared */
 
@@ -119,6 +120,9 @@ function complain(error) {
 
 /** Called when the step is opened, and when its files or decisions have changed. */
 export function enter() {
+  // The clients that were named in the first step are on the deny list anyway. They are shown until the contractor types.
+  const named = [draft.replies.party?.[0] === "client" ? partyName(draft.replies) : "", endClientName()].filter(Boolean);
+  if (draft.names === "" && document.activeElement !== at("names")) at("names").value = named.map((name) => `${name}\n`).join("");
   update();
   if (hasView() && location.hash === "#anonymize") loadEditor().then((loaded) => hasView() && loaded.show()).catch(complain);
 }
@@ -189,7 +193,7 @@ function isDecided(event) {
   event.preventDefault();
   event.stopPropagation();
   at("view").scrollIntoView();
-  editor?.goTo(row.value);
+  editor?.goTo(idOf(row));
   at("view-status").textContent = at("anonymize-problem").textContent = say("anonymize-decide");
   return false;
 }

@@ -194,6 +194,15 @@ function explain(error) {
   at("redraft").hidden = Boolean(step);
 }
 
+/** @param {Prepared} prepared Files that were not anonymized on this page are unchecked. */
+async function showAnonymity(prepared) {
+  at("anonymity").className = "inset";
+  at("anonymity-unchecked").hidden = false;
+  at("anonymity-waits").hidden = !start.requiresApproval;
+  at("anonymity-findings").replaceChildren();
+  if (prepared.decisions !== null) (await import("./editor.js")).showAnonymity(prepared);
+}
+
 /** Shows what the current answers would sign. */
 export async function refresh() {
   const prepared = ready();
@@ -210,6 +219,7 @@ export async function refresh() {
   // The summary stays while a dispute is typed below it.
   if (!at("disputes").contains(document.activeElement)) show(summaryKey(prepared) === drafted?.asked);
   try {
+    await showAnonymity(prepared);
     await redraft(prepared, isLatest);
     if (!isLatest()) return;
     show(true);

@@ -3,6 +3,7 @@
 import { draft } from "./draft.js";
 import { readingOf } from "./reader.js";
 import { askJson, place } from "./service.js";
+import { idOf } from "./state.js";
 
 /** The service's limits for each list, and for each text in it. */
 const ITEMS_MAX = 200;
@@ -17,15 +18,16 @@ const shown = (values) => values.filter((value) => bytesOf(value) <= ITEM_BYTES_
 
 /** @param {import("./state.js").Prepared} prepared Its files are stored. */
 export async function sendDecisions({ files: copies }) {
-  const rows = new Map(draft.rows.map((row) => [row.value, row]));
+  const rows = new Map(draft.rows.map((row) => [idOf(row), row]));
+  const textOf = (/** @type {string} */ id) => rows.get(id)?.value ?? id;
   const isOpen = (/** @type {string} */ value) => Boolean(rows.get(value)?.is_suggestion);
   const entries = copies.flatMap((copy) => {
     if (!copy.remains) return [];
     const [{ values, named, standIns }, reading] = [copy.remains, readingOf(copy)];
-    const undecided = shown(values.filter(isOpen));
+    const undecided = shown(values.filter(isOpen).map(textOf));
     // A party that the contractor keeps is no listed item, but the second reader may have quoted its name.
     const quotes = reading?.digest === copy.digest ? reading.passages.map(({ quote }) => quote) : [];
-    const kept = new Set([...quotes, ...values].filter((value) => !isOpen(value) && rows.get(value)?.isDecided));
+    const kept = new Set([...quotes, ...values].filter((value) => !isOpen(value) && rows.get(value)?.isDecided).map(textOf));
     const decisions = {
       sha256: copy.digest, undecided, undecided_others: [...values, ...named].filter(isOpen).length - undecided.length,
       kept: shown([...kept]), stand_ins: standIns,

@@ -46,7 +46,7 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
  *   remembered: {profile: Replies, employers: Replies[]}, blocking: string[], harmless: string[],
  *   module: {wasm: string, sha256: string, script: string, rules: string} | null,
  *   signer: string | null, allowsOriginals: boolean, hasModel: boolean, hasOcr: boolean,
- *   reader: string | null, requiresDecisions: boolean, hasExclusions: boolean,
+ *   reader: string | null, requiresDecisions: boolean, requiresApproval: boolean, hasExclusions: boolean,
  * }}
  */
 export const start = JSON.parse(form.dataset.start);

@@ -4,20 +4,21 @@ import { passagesIn } from "../../view/stored.js";
 import { button, element, refill, say } from "../../view/ui.js";
 import { Viewer } from "../../view/viewer.js";
 import { boxAt, drawBox } from "./boxes.js";
+import { partyName } from "./answers.js";
 import { fitting, originals } from "./choose.js";
 import { all, at } from "./dom.js";
 import { draft, isOnDevice, start, stored } from "./draft.js";
 import { run } from "./engine.js";
-import { card, describe, list } from "./panel.js";
+import { card, colors, describe, list } from "./panel.js";
 import { addBox, addTexts, folded, history, isGraphic, isUndecided, newRow, parties, undo } from "./plan.js";
 import { makeCopies, names } from "./prepare.js";
-import { earlierPassages, showReadings, suggestRest } from "./reader.js";
-import { current, inputs, keyOf, searchKey } from "./state.js";
+import { earlierPassages, showReadings } from "./reader.js";
+import { current, idOf, inputs, keyOf, searchKey } from "./state.js";
 import { showTask } from "./task.js";
 
 export { Unavailable, warmUp } from "./engine.js";
 export { checkCopies, makeCopies } from "./prepare.js";
-export { readCopies } from "./reader.js";
+export { readCopies, showAnonymity } from "./reader.js";
 export { sendDecisions } from "./decisions.js";
 
 /** @typedef {import("./state.js").Row} Row */
@@ -28,7 +29,7 @@ const PAGES_PER_UPLOAD = 3;
 let files = [];
 /** @type {Map<string, Row>} */
 let rows = new Map();
-/** The value of a row of the party whose controls are shown. */
+/** The ID of a row of the party whose controls are shown. */
 let chosen = "";
 let showsCopy = false;
 /** On the device, the files can be read while their plan is being made. */
@@ -53,7 +54,7 @@ const nextButton = button("", nextSuggestion, { id: "view-next", className: "" }
 
 const openFile = () => files[viewer.files.selectedIndex];
 /** @param {Row[]} party */
-const isChosen = (party) => party.some(({ value, originalOf }) => value === chosen || originalOf === chosen);
+const isChosen = (party) => party.some((row) => idOf(row) === chosen);
 
 /** Loads the chosen file, unless the pane has it with the current highlights. */
 function showFile() {
@@ -114,7 +115,11 @@ export function show() {
     const [option, name] = [viewer.files.options[number], paths.get(keyOf(file)) ?? (file.part === "deliverable" ? file.name : keyOf(file))];
     if (option.textContent !== name) option.textContent = name;
   });
-  rows = new Map(draft.rows.map((row) => [row.value, row]));
+  rows = new Map(draft.rows.map((row) => [idOf(row), row]));
+  // The page lists the contractor and their employer by itself, and those need not occur.
+  const own = `${start.signer} ${draft.replies.party?.[0] === "client" ? "" : partyName(draft.replies)}`;
+  const notFound = stored.prepared?.notFound?.filter((name) => !own.includes(name)) ?? [];
+  Object.assign(at("not-found"), { hidden: notFound.length === 0, textContent: say("view-not-found", notFound.join(", ")) });
   showPanel();
   showTask();
   showReadings();
@@ -131,15 +136,15 @@ export function choose(value) {
 
 /** @param {Row[]} party Scrolls to its next occurrence, in this file or another. */
 async function reveal(party) {
-  const values = new Set(party.map(({ value }) => value));
-  const [{ kind, value, context }] = party;
+  const values = new Set(party.map(idOf));
+  const [{ kind, value, context, place }] = party;
   const isWanted = (/** @type {import("../../view/model.js").Mark} */ { row = "" }) => values.has(row) || (kind === "area" && row !== "" && value.startsWith(row));
   await showFile();
   if (kind !== "area" && (await viewer.reveal(isWanted, false))) return;
   const places = new Set(party.flatMap((row) => stored.prepared?.places?.get(row.value) ?? []).map(({ path }) => path[0]));
   const from = viewer.files.selectedIndex + 1;
   const next = [...files.slice(from), ...files.slice(0, from)].find((file) => {
-    return kind === "area" ? context === keyOf(file) : places.has(file.name) || (kind === "image" && context.startsWith(file.name));
+    return kind === "area" ? context === keyOf(file) : places.has(file.name) || place?.startsWith(`${file.name} |`) || (kind === "image" && context.startsWith(file.name));
   });
   if (next) viewer.files.selectedIndex = files.indexOf(next);
   await showFile();
@@ -154,17 +159,18 @@ export async function goTo(value) {
   const party = parties().find(isChosen);
   controls.focus({ preventScroll: true });
   viewer.rewind();
-  // A copy no longer has what was removed.
+  // A copy no longer has what was removed, and only a copy has the stand-ins in a passage.
   if (party && showsCopy && (party[0].action === "redact" || party[0].kind === "image")) switchTo(false);
+  else if (party?.[0].kind === "passage" && party[0].action !== "redact" && !showsCopy) switchTo(true);
   if (party) await reveal(party);
 }
 
 function nextSuggestion() {
-  const isUrgent = (/** @type {Row[]} */ [row]) => Number(isGraphic(row) || row.group === "named");
+  const isUrgent = (/** @type {Row[]} */ [row]) => Number(isGraphic(row) || row.group === "named" || row.group === "unapplied");
   const known = parties().sort((one, other) => isUrgent(other) - isUrgent(one));
   const from = known.findIndex(isChosen) + 1;
   const next = [...known.slice(from), ...known.slice(0, from)].find((party) => party.some(isUndecided));
-  if (next) goTo(next[0].value);
+  if (next) goTo(idOf(next[0]));
 }
 
 /** @param {string} action */
@@ -227,11 +233,10 @@ export async function readFiles() {
   for (const value of (await passages).flat()) {
     const known = draft.rows.find((row) => folded(row.value) === folded(value));
     if (known && (known.action !== "keep" || known.addedBy === "reviewer")) continue;
-    const suggestion = { ...newRow("term", value, "keep"), reason: "Marked by the reviewer", is_suggestion: true, isDecided: false };
+    const suggestion = { ...newRow("passage", value, "keep"), reason: "Marked by the reviewer", is_suggestion: true, isDecided: false };
     draft.rows = [...draft.rows.filter((row) => row !== known), { ...suggestion, addedBy: "reviewer" }];
   }
-  const quoted = await earlierPassages();
-  stored.passages = [...(stored.passages ?? []), ...quoted];
+  stored.passages = [...(stored.passages ?? []), ...(await earlierPassages())];
   history.length = 0;
   isPlanning = viewer.panel.inert = isOnDevice();
   // The pane may hold the error of an earlier attempt.
@@ -239,7 +244,6 @@ export async function readFiles() {
   const planned = makeCopies(true, isPlanning).finally(() => (isPlanning = viewer.panel.inert = false));
   if (isPlanning) show();
   await planned;
-  if (suggestRest(quoted)) await makeCopies(false);
 }
 
 const copyOfFile = () => current()?.files.find(({ original }) => original === opened.key);
@@ -250,6 +254,7 @@ controls.setAttribute("aria-labelledby", "view-card-title");
 for (const findings of [controls, entries]) findings.dataset.findings = "";
 viewer.files.onchange = showFile;
 viewer.tools.append(element("div", { className: "view-switch" }, ...sides), undoButton, nextButton);
+viewer.pane.element.before(colors());
 viewer.actions.prepend(
   button(say("view-replace"), () => applyToText("replace"), { id: "view-replace" }),
   button(say("view-redact"), () => applyToText("redact"), { id: "view-redact" }),

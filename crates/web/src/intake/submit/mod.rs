@@ -257,6 +257,7 @@ async fn show(
     let start = json!({
         "hasExclusions": has_exclusions,
         "reader": reader, "requiresDecisions": requires_decisions,
+        "requiresApproval": app.service.clearance.requires_approval(&caller.key.program).await?,
         "earlier": earlier, "remembered": remembered, "blocking": blocking, "harmless": HARMLESS,
         "handed": handed, "module": module, "signer": signer, "allowsOriginals": allows_originals,
         "hasModel": app.service.has_name_model(), "hasOcr": app.service.has_picture_reader(),

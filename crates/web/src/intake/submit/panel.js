@@ -5,14 +5,18 @@ import { SHOWN, appendSome } from "./dom.js";
 import { stored } from "./draft.js";
 import { placeLines } from "./findings.js";
 import { decide, isFact, isGraphic, isName, isUndecided, merge, remove, rename, separate } from "./plan.js";
+import { idOf } from "./state.js";
 
 /** @typedef {import("./state.js").Row} Row */
 
 const NAME_CHARS = 80;
 const CONTEXT_WORDS = 4;
 const MERGE_CHOICES = 200;
+const EXAMPLES = 4;
 /** The groups of what remains, the most telling first. */
-const LISTS = ["named", "passage", "person", "name", "script", "host", "handle", "number", "place", "phrase", "word"].map((group) => `list-${group}`);
+const LISTS = ["named", "unapplied", "passage", "column", "person", "name", "script", "host", "handle", "number", "place", "phrase", "word"].map((group) => `list-${group}`);
+/** What these have is kept only one by one. */
+const URGENT = LISTS.slice(0, 2);
 const COLLAPSED = ["facts", "staying"];
 
 /** @type {Map<string, number>} How many entries each group shows, once the contractor has asked for more. */
@@ -67,8 +71,23 @@ function around({ value, context }) {
   return [before.slice(-CONTEXT_WORDS).join(" "), context.slice(at, at + value.length), after.slice(0, CONTEXT_WORDS).join(" ")].join("");
 }
 
-/** @param {Row} row A passage is its own context, and shows what would take its place. */
-const hintOf = (row) => (row.group === "passage" ? `→ ${row.stand_in || "[omitted]"}` : around(row));
+/** @param {Row[]} rows A passage is its own context, and shows what would take its place. */
+function hintOf(rows) {
+  const [row] = rows;
+  if (row.column) return `${say("view-column-values", rows.length)} ${rows.slice(0, EXAMPLES).map(nameOf).join(", ")}`;
+  return row.kind === "passage" ? `→ ${row.stand_in || "[omitted]"}` : around(row);
+}
+
+/** @returns {HTMLElement} What the colors of the highlights mean. */
+export function colors() {
+  const meanings = { suggest: "undecided", replace: "color-replace", redact: "redacted", keep: "kept", high: "color-high", concealed: "color-concealed" };
+  const lines = Object.entries(meanings).map(([style, meaning]) => {
+    const mark = element("mark", {}, say(`view-${meaning}`));
+    mark.dataset.style = style;
+    return element("li", {}, mark);
+  });
+  return element("ul", { id: "view-colors", className: "view-colors", ariaLabel: say("view-colors") }, ...lines);
+}
 
 /** @param {Row[]} rows */
 function groupOf([row]) {
@@ -79,7 +98,7 @@ function groupOf([row]) {
 
 /** @param {string} heading */
 function rank(heading) {
-  const first = [LISTS[0], "suggested", ...LISTS.slice(1), "organization"];
+  const first = [...URGENT, "suggested", ...LISTS.slice(URGENT.length), "organization"];
   return first.includes(heading) ? first.indexOf(heading) : first.length + 1 + COLLAPSED.indexOf(heading);
 }
 
@@ -95,9 +114,8 @@ function frame(heading, own) {
     const details = element("details", { open: expanded.has(heading), ontoggle }, element("summary", { id: `view-${heading}` }, title));
     return details;
   }
-  // A listed name is kept only one by one.
   const keep = button(say("view-keep-rest"), () => decide(own.flat(), "keep"), { className: "link", id: `keep-${heading}` });
-  return element("div", {}, element("div", { className: "view-group" }, element("h2", {}, title), ...(LISTS.indexOf(heading) > 0 ? [keep] : [])));
+  return element("div", {}, element("div", { className: "view-group" }, element("h2", {}, title), ...(LISTS.indexOf(heading) >= URGENT.length ? [keep] : [])));
 }
 
 /**
@@ -113,17 +131,17 @@ export function list(parties, chosen, choose) {
     appendSome(group, own, (rows) => {
       const [[row], { style, title: outcome }] = [rows, describe(rows[0])];
       lengths.set(heading, Math.max(++count, lengths.get(heading) ?? SHOWN));
-      const entry = button("", () => choose(row.value), { className: "view-entry", id: `entry-${heading}-${count}`, ariaCurrent: `${rows === chosen}` });
+      const entry = button("", () => choose(idOf(row)), { className: "view-entry", id: `entry-${heading}-${count}`, ariaCurrent: `${rows === chosen}` });
       entry.dataset.style = style;
       const total = element("small", {}, `×${rows.reduce((sum, it) => sum + it.count, 0)}`);
       const isListed = LISTS.includes(heading) || heading === "facts";
-      const detail = element("span", { dir: "auto" }, isListed ? hintOf(row) : outcome);
-      entry.append(thumbnail(row), element("span", {}, element("bdi", {}, nameOf(row)), detail), total);
-      if (!isListed) return entry;
+      const detail = element("span", { dir: "auto" }, isListed || row.column ? hintOf(rows) : outcome);
+      entry.append(thumbnail(row), element("span", {}, element("bdi", {}, row.column || nameOf(row)), detail), total);
+      if (!isListed || heading === "list-unapplied") return entry;
       // An invented amount or date would read as a real one.
       const action = isFact(row) ? "redact" : "replace";
       const label = say(`view-${action}`);
-      const go = button(label, () => decide(rows, action), { className: "link", id: `do-${heading}-${count}`, ariaLabel: `${label}: ${nameOf(row)}` });
+      const go = button(label, () => decide(rows, action), { className: "link", id: `do-${heading}-${count}`, ariaLabel: `${label}: ${row.column || nameOf(row)}` });
       return element("div", { className: "view-item" }, entry, go);
     }, lengths.get(heading));
     return group;
@@ -154,7 +172,7 @@ function standInField(rows) {
  */
 function mergeField(rows, parties) {
   const others = parties.filter((it) => it !== rows && it[0].party === it[0].value).slice(0, MERGE_CHOICES).map(([main]) => main);
-  if (others.length === 0 || !isName(rows[0])) return [];
+  if (others.length === 0 || !isName(rows[0]) || rows[0].column) return [];
   const select = element("select", { id: "view-party", ariaLabel: say("view-merge-with") }, ...others.map((row) => new Option(nameOf(row))));
   const go = button(say("view-merge"), () => merge(rows, others[select.selectedIndex]), { id: "view-merge" });
   return [element("details", {}, element("summary", {}, say("view-merge-with")), element("div", { className: "view-buttons" }, select, go))];
@@ -167,7 +185,8 @@ function mergeField(rows, parties) {
  * @returns {HTMLElement[]}
  */
 export function card(rows, parties, showNext) {
-  const [row, ...members] = rows;
+  const [row] = rows;
+  const members = row.column ? rows : rows.slice(1);
   const isOwn = row.addedBy === "contractor" || row.kind === "area";
   const forText = { replace: say("view-replace"), redact: say("view-redact"), ...(isOwn ? {} : { keep: say("view-keep") }) };
   const labels = row.kind === "area" ? {} : row.kind === "image" ? { replace: say("view-remove"), keep: say("view-keep") } : forText;
@@ -181,13 +200,14 @@ export function card(rows, parties, showNext) {
     const name = element("bdi", {}, nameOf(member));
     return element("li", {}, name, ` ${describe(member).title} `, button(say("view-separate"), () => separate(member), { className: "link" }));
   }, 4);
-  const why = isUndecided(row) ? say(`view-from-${row.addedBy}`) || (isGraphic(row) ? "" : row.reason) : "";
-  const notes = [why, row.group === "passage" ? hintOf(row) : "", ...placeLines(stored.prepared?.places?.get(row.value) ?? []).slice(0, 3)].filter(Boolean);
-  const missing = element("p", { className: "fault", hidden: row.addedBy === "reviewer" || row.addedBy === "reader" }, row.kind === "area" ? say("view-box-stale") : say("view-no-match"));
+  const origin = say(row.group === "unapplied" ? "view-unapplied" : `view-from-${row.addedBy}`);
+  const why = isUndecided(row) ? origin || (isGraphic(row) || row.column ? "" : row.reason) : "";
+  const notes = [why, row.kind === "passage" && row.action === "keep" ? hintOf(rows) : "", ...placeLines(stored.prepared?.places?.get(idOf(row)) ?? []).slice(0, 3)].filter(Boolean);
+  const missing = element("p", { className: "fault", hidden: row.addedBy === "reviewer" }, row.kind === "area" ? say("view-box-stale") : say("view-no-match"));
   return [
-    element("h2", { dir: "auto", id: "view-card-title" }, nameOf(row)),
+    element("h2", { dir: "auto", id: "view-card-title" }, row.column || nameOf(row)),
     element("div", { className: "view-buttons" }, ...actions),
-    ...(row.action === "replace" && !isGraphic(row) ? [standInField(rows)] : []),
+    ...(row.action === "replace" && !isGraphic(row) && !row.column ? [standInField(rows)] : []),
     ...notes.map((note) => element("p", { className: "faint", dir: "auto" }, note)),
     row.count === 0 ? missing : button(say("view-next-place"), showNext, { className: "link", id: "view-next-place", hidden: row.count + members.length < 2 }),
     ...(members.length > 0 ? [others] : []),

@@ -1,13 +1,12 @@
 // The contractor's decisions about the plan, and their history.
 
 import { draft, save, stored } from "./draft.js";
-import { isBlocking } from "./state.js";
+import { idOf, isBlocking } from "./state.js";
 
 /** @typedef {import("./state.js").Row} Row */
 
 const NAMES = ["person", "organization", "term", "place"];
 const UNDO_MAX = 100;
-const FORMS_MAX = 16;
 /** A plan file needs a reason for each kept row. This one is never signed: a blocking finding asks for the contractor's own. */
 const KEPT = "Kept by the contractor";
 
@@ -25,51 +24,20 @@ export const isUndecided = (row) => isBlocking(row) || (!row.isDecided && Boolea
 
 /**
  * Rows that no longer occur stay in the plan, in case they come back.
- * @returns {Row[][]} One list for each decision: a party's rows, its main one first, or a single row.
+ * @returns {Row[][]} One list for each decision: a party's rows, its main one first, a column's rows, or a single row.
  */
 export function parties() {
   const isMain = (/** @type {Row} */ { party, value }) => Number(party === value);
   const refusals = stored.prepared?.refused.map(({ reason }) => reason).join() ?? "";
-  const restored = new Set(draft.rows.filter(({ count }) => count > 0).map(({ originalOf }) => originalOf));
   /** @param {Row} row */
-  const needsAttention = (row) => {
-    if (row.kind === "area") return isBlocking(row);
-    if (row.addedBy === "reader") return !row.isDecided;
-    if (row.addedBy === "reviewer") return !row.isDecided && inOriginals(row.value).length > 0;
-    return row.addedBy === "contractor" && !row.originalOf && !restored.has(row.value);
-  };
+  const needsAttention = (row) => (row.kind === "area" ? isBlocking(row) : row.addedBy === "contractor");
   const shown = draft.rows.filter((row) => row.count > 0 || refusals.includes(`“${row.value}”`) || needsAttention(row));
-  const groups = Map.groupBy(shown, (row) => (!isGraphic(row) && row.party) || row.value);
+  const groups = Map.groupBy(shown, (row) => (row.column ? `${row.column} ${row.action} ${isUndecided(row)}` : (!isGraphic(row) && row.party) || idOf(row)));
   return [...groups.values()].map((rows) => rows.sort((one, other) => isMain(other) - isMain(one)));
 }
 
-/**
- * @param {string} passage
- * @returns {string[]} If it is from a copy and contains stand-ins, how it may read in the original.
- */
-function inOriginals(passage) {
-  const replaced = draft.rows.filter(({ action, stand_in: standIn }) => action === "replace" && standIn !== "" && passage.includes(standIn));
-  let forms = [passage];
-  for (const [standIn, rows] of [...Map.groupBy(replaced, (row) => row.stand_in)].sort(([one], [other]) => other.length - one.length)) {
-    forms = [...new Set(forms.flatMap((form) => rows.map(({ value }) => form.split(standIn).join(value))))].slice(0, FORMS_MAX);
-  }
-  return forms.filter((form) => form !== passage);
-}
-
-/**
- * @param {Row[]} rows
- * @returns {Row[]} With rows for the original wording of each passage that is to go. A kept one would shield the names in it.
- */
-function withOriginals(rows) {
-  const passages = rows.filter(({ kind, action, originalOf }) => kind === "term" && action !== "keep" && !originalOf);
-  const all = rows.filter(({ originalOf }) => !originalOf || passages.some(({ value }) => value === originalOf));
-  for (const { value, action } of passages.filter(({ addedBy }) => addedBy)) {
-    for (const form of inOriginals(value)) {
-      if (all.every((row) => folded(row.value) !== folded(form))) all.push({ ...newRow("term", form, action), originalOf: value });
-    }
-  }
-  return all;
-}
+/** @param {string} text Whether it has a stand-in, so that only a copy can have it. */
+const isFromCopy = (text) => stored.prepared?.files.some(({ remains }) => remains?.standIns.some((it) => text.includes(it) && text !== it));
 
 /** @param {Row[]} rows */
 function publish(rows) {
@@ -81,7 +49,7 @@ function publish(rows) {
 /** @param {Row[]} rows */
 function commit(rows) {
   if (history.push(draft.rows) > UNDO_MAX) history.shift();
-  publish(withOriginals(rows));
+  publish(rows);
 }
 
 export function undo() {
@@ -94,24 +62,23 @@ export function undo() {
  * @param {(row: Row) => Partial<Row>} change
  */
 function edit(rows, change) {
-  const values = new Set(rows.map(({ value }) => value));
+  const ids = new Set(rows.map(idOf));
   commit(draft.rows.map((row) => {
-    if (!values.has(row.value)) return row;
+    if (!ids.has(idOf(row))) return row;
     const changed = { ...row, ...change(row), isDecided: true, is_suggestion: false, group: null };
     return isGraphic(row) ? { ...changed, party: "" } : { ...changed, reason: reasonAfter(row, changed.action) };
   }));
 }
 
 /**
- * A listed item keeps its reason. From it the anonymizer knows to replace a kept item once it is named as a party, and how to
- * replace an amount or a date.
+ * A listed item keeps its reason. From it the anonymizer knows to replace a kept item once it is named as a party, to confirm an
+ * accepted one in the copy, and how to replace an amount or a date.
  * @param {Row} row
  * @param {string} action
  */
-function reasonAfter({ action: before, group, reason }, action) {
-  const isQuoted = ["amount", "date", "passage"].includes(group ?? "");
-  if (action !== "keep") return isQuoted || before !== "keep" ? reason : "";
-  return group && reason && !isQuoted && group !== "named" ? reason : KEPT;
+function reasonAfter({ group, reason }, action) {
+  if (action !== "keep") return reason === KEPT ? "" : reason;
+  return group && reason && !["amount", "date", "passage", "named", "unapplied"].includes(group) ? reason : KEPT;
 }
 
 /**
@@ -121,7 +88,8 @@ function reasonAfter({ action: before, group, reason }, action) {
  */
 export function decide(rows, action) {
   const initials = (/** @type {Row} */ { value }) => value.match(/(?<!\p{L})\p{Lu}/gu)?.join("");
-  const isOtherForm = (/** @type {Row} */ other) => rows.some((row) => initials(row) === other.value || initials(other) === row.value);
+  const [values, short] = [new Set(rows.map(({ value }) => value)), new Set(rows.map(initials))];
+  const isOtherForm = (/** @type {Row} */ other) => !rows[0].column && (short.has(other.value) || values.has(initials(other) ?? ""));
   const others = draft.rows.filter((row) => action !== "keep" && row.action === "keep" && !row.isDecided && isName(row) && isOtherForm(row));
   edit([...rows, ...others], () => ({ action }));
 }
@@ -142,9 +110,9 @@ export function rename(rows, standIn) {
  */
 export const merge = (rows, { party, action }) => edit(rows, () => ({ party, action }));
 /** @param {Row} row */
-export const separate = (row) => edit([row], () => ({ party: isName(row) ? row.value : "" }));
+export const separate = (row) => edit([row], () => ({ party: isName(row) ? row.value : "", column: "" }));
 /** @param {Row} row */
-export const remove = (row) => commit(draft.rows.filter(({ value }) => value !== (row.originalOf ?? row.value)));
+export const remove = (row) => commit(draft.rows.filter((other) => idOf(other) !== idOf(row)));
 
 /**
  * @param {string} text
@@ -168,22 +136,24 @@ export function newRow(kind, value, action) {
  * Replaces or redacts texts everywhere.
  * @param {string[]} texts
  * @param {string} action
- * @returns {string} The value of the first one's row.
+ * @returns {string} The ID of the first one's row.
  */
 export function addTexts(texts, action) {
   const wanted = new Map(texts.map((text) => [folded(text), text]));
   const keys = [...wanted.keys()];
   const rows = draft.rows.flatMap((row) => {
+    // The anonymizer finds what is left of a passage.
+    if (row.kind === "passage") return keys.includes(folded(row.value)) ? [] : row;
     const key = isGraphic(row) ? "" : folded(row.value);
     // A longer value that stays would shield the text inside it.
     if (!keys.includes(key)) return row.action === "keep" && keys.some((it) => key.includes(it)) ? [] : row;
     wanted.delete(key);
     // A name that is also a word is replaced only in some places, but a term in all.
     const kind = isName(row) && !/\s/.test(row.value) ? "term" : row.kind;
-    return { ...row, kind, action, reason: "", party: row.party === row.value || row.action === action ? row.party : "", isDecided: true, is_suggestion: false, group: null };
+    return { ...row, kind, action, reason: "", column: "", party: row.party === row.value || row.action === action ? row.party : "", isDecided: true, is_suggestion: false, group: null };
   });
-  commit([...rows, ...[...wanted.values()].map((text) => newRow("term", text, action))]);
-  return draft.rows.find(({ value }) => folded(value) === keys[0])?.value ?? "";
+  commit([...rows, ...[...wanted.values()].map((text) => newRow(isFromCopy(text) ? "passage" : "term", text, action))]);
+  return draft.rows.filter(({ value }) => folded(value) === keys[0]).map(idOf)[0] ?? "";
 }
 
 /**

@@ -8,7 +8,7 @@ import { draft, isOnDevice, start, stored } from "./draft.js";
 import { Crash, run, upload } from "./engine.js";
 import { hashed, listsOf } from "./hash.js";
 import { sum } from "./removals.js";
-import { decisions, denyList, inputs, keyOf, lacksStandIn, roleOf, searchKey, title, unchecked } from "./state.js";
+import { decisions, denyList, idOf, inputs, keyOf, lacksStandIn, roleOf, searchKey, title, unchecked } from "./state.js";
 
 /** @typedef {import("./choose.js").Original} Original */
 /** @typedef {import("./state.js").Row} Row */
@@ -101,12 +101,12 @@ async function anonymize(rows, findsNames, only) {
     return { role: roleOf(part), path, file, original, isUnchanged: refused.has(original), unread: [...images], remains };
   }));
   const left = chosen.filter(({ file }) => !fits.has(file) || failed.has(file));
-  const known = new Map(rows.map((row) => [row.value, row]));
+  const known = new Map(rows.map((row) => [idOf(row), row]));
   /** @type {Row[]} */
   const all = planned.map((/** @type {Row} */ row, /** @type {number} */ at) => {
-    const earlier = known.get(row.value);
+    const earlier = known.get(idOf(row));
     // A kept item is planned anew once it is named as a party.
-    const isReopened = earlier?.action === "keep" && (row.action !== "keep" || groups[at] === "named");
+    const isReopened = groups[at] === "unapplied" || (earlier?.action === "keep" && (row.action !== "keep" || groups[at] === "named"));
     return { ...earlier, ...row, group: groups[at], ...(isReopened && { isDecided: false }) };
   });
   // The contractor gives their own reason for what they chose to keep.
@@ -114,12 +114,12 @@ async function anonymize(rows, findsNames, only) {
   const prepared = {
     ...result, inputs: sent, files: made, lists: await listsOf(made), done, removals: sum(Object.values(done)),
     refused: [...result.refused, ...left.map(({ part, name, file }) => ({ part, name, cause: failed.get(file) ?? "too-large" }))].map(explained),
-    kept: Object.fromEntries(kept), places: new Map(all.map(({ value }, at) => [value, result.places[at]])), plan: new Blob([csv], { type: "text/csv" }),
+    kept: Object.fromEntries(kept), places: new Map(all.map((row, at) => [idOf(row), result.places[at]])), plan: new Blob([csv], { type: "text/csv" }),
     coverage: start.hasModel ? result.coverage ?? secondPass?.coverage ?? stored.prepared?.coverage : "no-model",
   };
   const thumbnails = { ...stored.prepared?.thumbnails, ...result.thumbnails };
-  const { places, hasOtherStandIns, unlisted } = only === "copies" && stored.prepared ? stored.prepared : prepared;
-  return { rows: all, invalid, prepared: { ...prepared, places, thumbnails, hasOtherStandIns, unlisted, surveyed: searchKey(all) } };
+  const { places, hasOtherStandIns, unlisted, notFound } = only === "copies" && stored.prepared ? stored.prepared : prepared;
+  return { rows: all, invalid, prepared: { ...prepared, places, thumbnails, hasOtherStandIns, unlisted, notFound, surveyed: searchKey(all) } };
 }
 
 /**
@@ -132,7 +132,7 @@ export async function makeCopies(hasNewEvidence, stopsAtPlan = false) {
   for (const consented = inputs(); consented === inputs(); ) {
     const [before, decided] = [draft.rows, decisions()];
     const isStale = () => before !== draft.rows || decided !== decisions();
-    const isSettled = (/** @type {Row} */ row) => row.isDecided || row.action !== "keep" || row.addedBy === "reviewer" || row.group === "passage";
+    const isSettled = (/** @type {Row} */ row) => row.isDecided || row.action !== "keep" || row.addedBy === "reviewer" || row.kind === "passage" || row.group === "passage";
     const isSurveyed = !hasNewEvidence && !stored.passages?.length && stored.prepared?.surveyed === searchKey(before) && !before.some(lacksStandIn);
     const only = stopsAtPlan ? "plan" : isSurveyed ? "copies" : undefined;
     const made = await anonymize(hasNewEvidence ? before.filter(isSettled) : before, hasNewEvidence, only).catch((error) => {
@@ -140,12 +140,12 @@ export async function makeCopies(hasNewEvidence, stopsAtPlan = false) {
     });
     if (made === undefined || isStale()) continue;
     // A suggestion stays one until it is decided.
-    const suggested = new Set(before.filter((row) => row.is_suggestion).map(({ value }) => value));
-    const isSuggested = (/** @type {Row} */ row) => row.action === "keep" && suggested.has(row.value);
+    const suggested = new Set(before.filter((row) => row.is_suggestion).map(idOf));
+    const isSuggested = (/** @type {Row} */ row) => row.action === "keep" && suggested.has(idOf(row));
     draft.rows = made.rows.map((row) => (isSuggested(row) ? { ...row, is_suggestion: true } : row));
     stored.passages = [];
     stored.prepared = { ...made.prepared, decisions: stopsAtPlan || made.invalid ? STALE : decisions() };
-    if (made.invalid) throw Object.assign(new Error(`“${made.invalid[0]}”: ${made.invalid[1]}.`), { value: made.invalid[0] });
+    if (made.invalid) throw Object.assign(new Error(`“${made.invalid[0].split("\n")[0]}”: ${made.invalid[1]}.`), { value: made.invalid[0] });
     return;
   }
 }

@@ -18,11 +18,12 @@ import { draft, isOnDevice, start, stored } from "./draft.js";
  * @property {boolean} [is_suggestion]
  * @property {string | null} [group] Why it is listed, if it stays without a decision.
  * @property {boolean} [isDecided] Whether the contractor has decided about it.
- * @property {"contractor" | "reviewer" | "reader" | "second-pass"} [addedBy]
- * @property {string} [originalOf] The passage of a copy whose original wording it is.
+ * @property {"contractor" | "reviewer" | "second-pass"} [addedBy]
+ * @property {string} [place] Where a passage was quoted.
+ * @property {string} [column] The column whose suggestions are decided together with it.
  */
 /** @typedef {import("./hash.js").Hashed & {original?: string, isUnchanged?: boolean, unread?: string[], remains?: Remains | null}} Copy */
-/** @typedef {{values: string[], named: string[], standIns: string[]}} Remains What a copy has of the plan. */
+/** @typedef {{values: string[], named: string[], standIns: string[]}} Remains The IDs of the rows that a copy has. */
 /** @typedef {{part: string, name: string, reason: string, isFile: boolean, lang?: string}} Refused */
 /**
  * @typedef {object} Prepared The files to submit, and what is known about them.
@@ -46,6 +47,7 @@ import { draft, isOnDevice, start, stored } from "./draft.js";
  * @property {Blob} [plan] As a file for the command-line tool.
  * @property {boolean} [hasOtherStandIns] Whether some files were anonymized with a plan that this browser lacks.
  * @property {number} [unlisted] Items for which the plan had no room.
+ * @property {string[]} [notFound] The listed names that occur in no form.
  * @property {string} [coverage] How much the name model read.
  */
 /**
@@ -63,6 +65,8 @@ export const ROLES = ["request", "deliverable"];
 export const roleOf = (part) => (part === "deliverable" ? part : "request");
 /** @param {{part: string, name: string}} file */
 export const keyOf = ({ part, name }) => `${part}/${name}`;
+/** @param {Row} row As `Row::id` in the anonymizer. */
+export const idOf = ({ kind, value, place = "" }) => (kind === "passage" ? `${value}\n${place}` : value);
 export const title = () => draft.replies.title?.[0] ?? "";
 
 /** @returns {string} The typed names, each under the heading of its role. */
@@ -88,7 +92,7 @@ const summaries = new WeakMap();
 /** @returns {string} Changes whenever the copies have to be made again. */
 export function decisions() {
   const { rows, refused } = draft;
-  if (!summaries.has(rows)) summaries.set(rows, JSON.stringify(rows.map((row) => [row.value, row.action, row.stand_in, row.party])));
+  if (!summaries.has(rows)) summaries.set(rows, JSON.stringify(rows.map((row) => [idOf(row), row.action, row.stand_in, row.party])));
   return summaries.get(rows) + JSON.stringify(Object.keys(refused).filter((key) => refused[key] === "unchanged"));
 }
 
@@ -110,11 +114,11 @@ export function current() {
 /**
  * @param {Row} row
  * @returns {boolean} Whether no copy may leave before it is settled: an image or a listed name that stays only by default,
- *   any such item if the program requires decisions, or a box whose file has been replaced by another version.
+ *   a decision that did not take effect, any undecided item if the program requires decisions, or a box whose file has been replaced by another version.
  */
-export function isBlocking({ kind, action, count, context, group, addedBy, is_suggestion: isSuggestion }) {
+export function isBlocking({ kind, action, count, context, group, is_suggestion: isSuggestion }) {
   if (kind === "area") return count === 0 && Boolean(stored.prepared?.files.some(({ original }) => original === context));
-  return (kind === "image" || group === "named" || start.requiresDecisions) && action === "keep" && (count > 0 || addedBy === "reader") && Boolean(isSuggestion);
+  return (kind === "image" || group === "named" || group === "unapplied" || start.requiresDecisions) && action === "keep" && count > 0 && Boolean(isSuggestion);
 }
 
 /**

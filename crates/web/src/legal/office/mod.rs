@@ -172,6 +172,8 @@ struct BoardPage<'a> {
     letter: letter::LetterForm,
     /// The copies of content that is claimed in another program, each with its title.
     referred: Vec<(Uuid, String)>,
+    /// The same for accepted work that waits for an officer's approval.
+    awaiting_approval: Vec<(Uuid, String)>,
 }
 
 struct Row {
@@ -302,8 +304,12 @@ async fn show_board(
         concerned.push(first.first().map(|it| (it.submission, first.len() > 1)));
     }
     let referred = app.service.legal.referred_copies(key).await?;
-    let ids: Vec<Uuid> =
-        concerned.iter().flatten().map(|(id, _)| *id).chain(referred.iter().copied()).collect();
+    let waiting = match app.service.clearance.awaiting_approval(key, &key.program).await {
+        Err(ServiceError::Forbidden(_)) => Vec::new(),
+        waiting => waiting?,
+    };
+    let listed = referred.iter().chain(&waiting).copied();
+    let ids: Vec<Uuid> = concerned.iter().flatten().map(|(id, _)| *id).chain(listed).collect();
     let names = SubmissionNames::load(app, f, &ids).await?;
     let titles = Titles::of(app)?;
     let rows =
@@ -325,10 +331,11 @@ async fn show_board(
     let status = refused.as_ref().map_or(StatusCode::OK, |it| it.problem.status());
     let letter = letter::LetterForm::new(app, refused)?;
     let referred = referred.into_iter().map(|id| (id, names.of(id))).collect();
+    let awaiting_approval = waiting.into_iter().map(|id| (id, names.of(id))).collect();
     Ok(f.show_as(
         status,
         Kept::No,
-        &BoardPage { f, counts, has_all, rows, older, rest, letter, referred },
+        &BoardPage { f, counts, has_all, rows, older, rest, letter, referred, awaiting_approval },
     ))
 }
 

@@ -28,8 +28,8 @@ pub struct Resources {
     run_colours: BTreeMap<usize, Vec<Colour>>,
     /// Whether dates count from 1904 instead of 1900.
     pub is_1904: bool,
-    /// Whether the workbook is read for the view, which needs numbers as they are displayed.
-    pub is_viewed: bool,
+    /// Whether numbers are needed as they are displayed.
+    pub is_displayed: bool,
 }
 
 impl Resources {
@@ -89,12 +89,21 @@ impl Resources {
         }
     }
 
-    /// A number in its cell's format, if the view needs it. Dates and masks are already read as they are displayed.
+    /// A number in its cell's format, if that is needed. Dates and masks are already read as they are displayed.
     pub fn displayed(&self, cell: &Cursor) -> Option<String> {
         let format = self.styles.of(cell.format);
         let is_plain = cell.value_type == ValueType::Number && format.number == NumberFormat::Plain;
-        let code = format.code.as_ref().filter(|_| self.is_viewed && is_plain)?;
-        numbers::displayed(&cell.value, code)
+        if !self.is_displayed || !is_plain {
+            return None;
+        }
+        // Without a format, a spreadsheet shows ten digits of a fraction.
+        let general = || {
+            let is_long = cell.value.len() > 11;
+            let number =
+                cell.value.parse::<f64>().ok().filter(|it| is_long && it.fract() != 0.0)?;
+            Some(format!("{number:.9e}").parse::<f64>().ok()?.to_string())
+        };
+        format.code.as_ref().and_then(|code| numbers::displayed(&cell.value, code)).or_else(general)
     }
 
     /// The colours that override a cell's font.

@@ -13,12 +13,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::edit::{Edits, Step, steps};
 use super::package::{Cuts, Package};
 use crate::finding::Channel;
-use crate::fix::Hidden;
 use crate::fix::office::formula::Dialect;
 use crate::fix::office::pixels::erase;
 use crate::fix::office::sheet::State;
 use crate::fix::office::tally::{Loss, Tally};
 use crate::fix::office::workbook::{Cause, Origin, Workbook};
+use crate::fix::{Hidden, Job};
 use crate::read::office::address::Cell;
 use crate::read::ooxml::sheet::Resources;
 use crate::read::ooxml::sheet::pivots::Values;
@@ -49,9 +49,11 @@ pub(super) struct Book {
 }
 
 impl Book {
-    pub(super) fn of(package: &Package, policy: Hidden, tally: &mut Tally) -> Result<Self, Reason> {
-        let book = survey::survey(package, policy, tally)?;
-        book.model.tell(policy, tally);
+    pub(super) fn of(package: &Package, job: &Job, tally: &mut Tally) -> Result<Self, Reason> {
+        let mut book = survey::survey(package, job.hidden, tally)?;
+        book.resources.is_displayed =
+            job.replacer.as_ref().is_some_and(|it| it.has_displayed_numbers());
+        book.model.tell(job.hidden, tally);
         Ok(book)
     }
 

@@ -146,7 +146,11 @@ impl Book {
         let is_date = cell.cursor.value_type == ValueType::Date
             || self.resources.styles.of(cell.cursor.format).number == NumberFormat::Date;
         let day = day_of(shown).filter(|_| is_date);
-        let stand_in = whole(job, day.unwrap_or(shown))?;
+        let displayed = self.resources.displayed(&cell.cursor);
+        let (shown, stand_in) = match whole(job, day.unwrap_or(shown)) {
+            Some(stand_in) => (shown, stand_in),
+            None => (displayed.as_deref()?, whole(job, displayed.as_deref()?)?),
+        };
         let stored = match (cell.cursor.value_type, day) {
             (ValueType::Date, _) => day_of(&stand_in).map(|day| format!("{day}T00:00:00")),
             (_, Some(_)) => serial(&stand_in, self.resources.is_1904).map(|days| days.to_string()),

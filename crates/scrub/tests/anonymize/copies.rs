@@ -1,0 +1,165 @@
+//! The plan is made from what the recipient of a copy reads, and a guess never edits data.
+
+use std::sync::Arc;
+
+use attestry_scrub::anonymize::{Action, Group};
+use attestry_scrub::recognize::Label;
+use attestry_scrub::{Copied, File, Plan, Scanner};
+
+use super::{Credulous, anonymize, listing, parts, stand_in, text};
+
+const CLIENT: &str = "Brinewell Pumps Ltd";
+
+pub(super) fn file(name: &str) -> Vec<u8> {
+    std::fs::read(format!("{}/tests/files/cases/copies/{name}", env!("CARGO_MANIFEST_DIR")))
+        .expect("a test file")
+}
+
+fn received(scanner: &Scanner, copied: &Copied) -> String {
+    scanner.text_of_copy(&copied.name, copied.bytes.as_deref().expect("a copy")).body
+}
+
+fn listed(plan: &Plan) -> Vec<&str> {
+    plan.suggestions().iter().map(|row| row.value.as_str()).collect()
+}
+
+fn credulous() -> Scanner {
+    listing(CLIENT).with_recognizer(Arc::new(Credulous(Label::Person)))
+}
+
+fn all_parts(copied: &Copied) -> String {
+    let parts = parts(copied.bytes.as_deref().expect("a copy"));
+    parts.values().map(|it| String::from_utf8_lossy(it)).collect()
+}
+
+#[test]
+fn cell_addresses_and_dropped_headers_are_not_listed() {
+    let mail = b"From: odile@brinewell.com\nTo: sales@brinewell.com\nSubject: Budget\nX-Folder: \\Zorvanta\\Quillmere\n\nThe budget is approved.\n";
+    for (name, bytes) in [("a.xlsx", &file("formulas.xlsx")[..]), ("a.eml", mail)] {
+        assert_eq!(listed(&anonymize(&listing(CLIENT), name, bytes).0), [""; 0], "{name}");
+    }
+}
+
+#[test]
+fn a_listed_name_leaves_a_style_and_is_not_found_in_a_formula() {
+    let (_, copied) = anonymize(&listing("Brinewell"), "a.xlsx", &file("slicer-style.xlsx"));
+    assert!(!all_parts(&copied).contains("Brinewell"));
+    let (_, copied) = anonymize(&listing("K300"), "a.xlsx", &file("product-code.xlsx"));
+    let copy = all_parts(&copied);
+    assert!(copy.contains("K30*0.5") && !copy.contains("K300"), "{copy}");
+}
+
+#[test]
+fn a_listed_name_that_stays_in_a_file_name_or_is_clipped_is_reported() {
+    for (term, name, content, form) in [
+        (
+            "Resilience Castings Limited",
+            "resilience.txt",
+            "Resilience Castings Limited had a good year.",
+            "resilience",
+        ),
+        (
+            "Hollow Oregon",
+            "a.md",
+            "Hollow Oregon keeps its stack in the cluster `hollowo-staging`.",
+            "hollowo",
+        ),
+    ] {
+        let scanner = listing(term);
+        let (mut plan, copied) = anonymize(&scanner, name, content.as_bytes());
+        let mut check = scanner.name_check(&plan);
+        check.add(&copied.name, &scanner.text_of_copy(&copied.name, text(&copied).as_bytes()));
+        check.finish(&mut plan);
+        let named = plan.rows.iter().filter(|row| row.group() == Some(Group::Named));
+        assert_eq!(Vec::from_iter(named.map(|row| row.value.to_lowercase())), [form]);
+    }
+}
+
+#[test]
+fn a_listed_name_that_is_found_nowhere_is_reported() {
+    let scan = file("underlined-scan.pdf");
+    let survey = listing(CLIENT).survey(Plan::default(), || vec![File::of("a.pdf", &scan[..])]);
+    assert_eq!(survey.unwrap().not_found, [CLIENT]);
+}
+
+#[test]
+fn a_ticker_an_account_and_a_joined_name_go_with_their_party() {
+    let (_, copied) = anonymize(
+        &listing("QUARVEX"),
+        "a.txt",
+        b"QUARVEX Corporation (QRVX) rose. We regressed QRVX on the index.",
+    );
+    assert!(!text(&copied).contains("QRVX"), "{}", text(&copied));
+    let links = b"See https://github.com/7k7q-org/platform/pull/12 and https://7k7q.freshdesk.com/a/tickets/5 now.";
+    let (_, copied) = anonymize(&listing(CLIENT), "a.txt", links);
+    assert!(!text(&copied).contains("7k7q") && text(&copied).contains(".freshdesk.com/a/"));
+    let joined = b"The TideLedger Project publishes a checklist. See https://www.tideledgerproject.org/start for more.";
+    let (plan, copied) = anonymize(&listing("TideLedger"), "a.txt", joined);
+    let start = format!("The {} Project publishes", stand_in(&plan, "TideLedger"));
+    assert!(
+        text(&copied).starts_with(&start) && !text(&copied).contains("tide"),
+        "{}",
+        text(&copied)
+    );
+}
+
+#[test]
+fn a_guess_edits_no_date_and_no_name_spans_two_cells() {
+    let scanner = credulous();
+    let (plan, copied) = anonymize(&scanner, "a.xlsx", &file("next-cell.xlsx"));
+    assert!(plan.rows.iter().all(|row| !row.value.contains(['\n', '\t'])));
+    assert!(received(&scanner, &copied).contains("United States of America\t"), "{plan:#?}");
+    let (_, copied) = anonymize(&scanner, "a.pdf", &file("month.pdf"));
+    assert!(received(&scanner, &copied).contains("9. Mai 2019"));
+}
+
+#[test]
+fn roles_products_and_standard_logins_stay() {
+    let mail = "From: Odile Tarrow <odile@brinewell.com>\nTo: toolsmith-bugzilla@brinewell.com\nSubject: A bug\n\n\
+        Bugzilla drops a line. I reported it at https://www.bugzilla.org/issues/77 today.\n";
+    let runbook = "Log in with `ssh ec2-user@ec2-10-1-2-3.eu-west-1.compute.amazonaws.com`, or `ssh ec2-user@xx.xx.xx.xx`.";
+    let board = "Vorstand: Joachim Tessel (Vorsitz),\nMarlies Obermark\n";
+    for (name, content, stays, goes) in [
+        ("a.eml", mail, ["Bugzilla drops", "www.bugzilla.org"], ["toolsmith", "Tarrow"]),
+        (
+            "a.md",
+            runbook,
+            ["ec2-user@xx.xx.xx.xx", ".compute.amazonaws.com"],
+            ["10-1-2-3", "ec2-10"],
+        ),
+        ("a.txt", board, ["(Vorsitz)", "Vorstand"], ["Tessel", "Joachim"]),
+    ] {
+        let (scanner, bytes) = (listing(CLIENT), content.as_bytes());
+        let mut plan = scanner.plan(vec![File::of(name, bytes)]);
+        let copied = super::passages::copy_and_check(&scanner, &mut plan, name, bytes);
+        let copy = text(&copied);
+        assert!(
+            stays.iter().all(|it| copy.contains(it)) && !goes.iter().any(|it| copy.contains(it)),
+            "{copy}"
+        );
+    }
+}
+
+#[test]
+fn the_unusual_values_of_a_column_are_one_item_with_one_decision() {
+    let sites = ('a'..='t').map(|it| format!("Zorv{it}nthex,{}\n", it as u8));
+    let table = format!("Site,Tons\n{}", String::from_iter(sites));
+    let (scanner, files) = (listing(CLIENT), || vec![File::of("a.csv", table.as_bytes())]);
+    let plan = scanner.plan(files());
+    assert_eq!(
+        plan.rows.iter().filter(|row| row.group() == Some(Group::Column)).count(),
+        20,
+        "{plan:#?}"
+    );
+    let csv = String::from_utf8(plan.to_csv()).unwrap();
+    assert_eq!(csv.matches(",suggest,").count(), 1, "{csv}");
+    let decided = Plan::parse(csv.replace(",suggest,", ",replace,").as_bytes()).unwrap();
+    let mut decided = scanner.extend_plan(decided, files).unwrap();
+    assert!(decided.rows.iter().all(|row| row.action == Action::Replace));
+    let copied = super::passages::copy_and_check(&scanner, &mut decided, "a.csv", table.as_bytes());
+    assert!(
+        !text(&copied).contains("Zorv") && text(&copied).contains(",116\n"),
+        "{}",
+        text(&copied)
+    );
+}
