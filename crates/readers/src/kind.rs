@@ -402,7 +402,9 @@ fn is_message(lower: &str) -> bool {
     };
     let all_headers = lines().all(|line| line.starts_with([' ', '\t']) || has_name(line));
     let known = |name: &&&str| lines().any(|line| line.starts_with(**name));
-    all_headers && MESSAGE_HEADERS.iter().filter(known).count() >= 3
+    // The content of a signed message has only the headers of MIME.
+    let has_parts = lines().any(|line| line.starts_with("content-type: multipart/"));
+    all_headers && (has_parts || MESSAGE_HEADERS.iter().filter(known).count() >= 3)
 }
 
 #[cfg(test)]

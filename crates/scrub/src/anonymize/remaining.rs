@@ -310,6 +310,8 @@ impl Lister<'_> {
 
     /// Ordinary words are a name only if they are capitalized, and the files do not use them otherwise.
     fn ordinary_phrase(&mut self, words: &[&str], usage: Usage, is_foreign: bool) {
+        // What is left of `Sales of Acme` without the name.
+        let words = words.strip_suffix(&["of"]).unwrap_or(words);
         let is_plain = |word: &&str| {
             let rank = frequency::in_english(&word.to_lowercase());
             word.len() <= 2

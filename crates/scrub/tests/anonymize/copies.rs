@@ -163,3 +163,15 @@ fn the_unusual_values_of_a_column_are_one_item_with_one_decision() {
         text(&copied)
     );
 }
+
+#[test]
+fn a_house_number_is_no_address_and_a_year_in_a_namespace_blocks_no_copy() {
+    let (plan, _) = anonymize(
+        &listing(CLIENT),
+        "a.csv",
+        b"Name,Address\nDepot,2006\nYard,12 Mill Road\nShop,4 High Street\n",
+    );
+    assert!(plan.rows.iter().all(|row| row.value != "2006"), "{plan:#?}");
+    let mut plan = Plan::parse(b"kind,value,action\nterm,2006,redact\n").unwrap();
+    super::passages::copy_and_check(&listing(CLIENT), &mut plan, "a.xlsx", &file("formulas.xlsx"));
+}

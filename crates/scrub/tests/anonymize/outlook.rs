@@ -165,3 +165,15 @@ fn html_inside_the_rtf_body_is_kept_and_only_its_text_is_listed() {
     assert!(message.body_html(0).unwrap().contains(&cells), "{}", super::text(&copied));
     assert_eq!(Vec::from_iter(plan.suggestions().iter().map(|row| &row.value)), ["Qualtrough"]);
 }
+
+#[test]
+fn the_content_of_a_signed_message_is_anonymized_as_a_message() {
+    // The attachment is "Brinewell pays." in base64.
+    let signed = "Content-Type: multipart/signed; boundary=b\r\n\r\n--b\r\nContent-Type: text/plain\r\n\
+        Content-Transfer-Encoding: base64\r\n\r\nQnJpbmV3ZWxsIHBheXMu\r\n--b\r\n\
+        Content-Type: application/pkcs7-signature\r\n\r\nsigner\r\n--b--\r\n";
+    let (plan, copied) = anonymize(&listing("Brinewell"), "attachment", signed.as_bytes());
+    let copy = super::text(&copied);
+    assert!(copy.contains(&format!("{} pays.", super::stand_in(&plan, "Brinewell"))), "{copy}");
+    assert!(!copy.contains("signer"), "{copy}");
+}

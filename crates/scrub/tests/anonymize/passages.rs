@@ -98,8 +98,8 @@ fn a_wording_replaces_its_quote_also_if_that_has_a_stand_in() {
     {
         let mut work = Work::new(name, bytes);
         let before = work.received();
-        let quote =
-            before[before.find("every member").unwrap()..before.find("flag").unwrap() + 4].to_owned();
+        let quote = before[before.find("every member").unwrap()..before.find("flag").unwrap() + 4]
+            .to_owned();
         assert!(!quote.contains("OHFF"));
         work.accept(&[(quote, "members share a flag".to_owned())]);
         let copy = work.received();

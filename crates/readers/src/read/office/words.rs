@@ -52,6 +52,12 @@ pub fn is_vocabulary(matched: &str, location: &Location) -> bool {
     {
         return true;
     }
+    // The year or the version in the address of a namespace.
+    let is_namespace =
+        location.field.as_deref().is_some_and(|it| it.starts_with("xmlns") || it == "uri");
+    if is_namespace && matched.len() <= 4 && !matched.contains(char::is_alphabetic) {
+        return true;
+    }
     let is_markup = location.field.as_deref().is_some_and(|field| match location.channel {
         Channel::FileName => field == PART_NAME,
         Channel::OtherPart | Channel::Cache => {

@@ -169,6 +169,13 @@ impl Seen {
     }
 
     pub(super) fn value(&mut self, kind: EntityKind, value: &str, is_strong: bool) {
+        // A house number in a column of its own is no address, and would match any such number.
+        if kind == EntityKind::Address
+            && value.trim().len() < 5
+            && !value.contains(char::is_alphabetic)
+        {
+            return;
+        }
         *self.values.entry((kind, value.trim().to_owned())).or_default() |= is_strong;
     }
 
@@ -436,10 +443,13 @@ impl Scanner {
         }
     }
 
-    /// The same for a part of a document. Its styles and settings name nobody.
+    /// The same for a part of a document. Its styles, settings and color profiles name nobody.
     pub(crate) fn observe_block(&self, block: &Block, hits: &[Hit], names: &[Hit]) {
         let Some(evidence) = &self.evidence else { return };
-        if block.each().all(|(place, _)| place.channel == Channel::OtherPart) {
+        if block
+            .each()
+            .all(|(place, _)| matches!(place.channel, Channel::OtherPart | Channel::Metadata))
+        {
             return;
         }
         let mut hits = [hits, names].concat();
