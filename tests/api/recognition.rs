@@ -118,6 +118,9 @@ async fn recognized_work_is_cleared_only_after_an_officer_approves_that_version(
             .is_some()
     );
 
+    let report = crate::api::reports::report(&office.scene.server, officer, id, "legal").await;
+    assert!(report.contains("Approved by"), "{report}");
+
     // Neither does an approval cover a later version.
     let work = program.accepted(id, TELLING, Some(TELLING)).await;
     assert!(!office.is_cleared(&work).await);
@@ -151,4 +154,22 @@ async fn only_work_that_was_read_as_it_is_and_not_recognized_needs_no_approval()
     assert_eq!(program.waiting().await, json!([]));
     assert!(office.is_cleared(&unread).await);
     fsck(program.office.scene.server).await;
+}
+
+#[tokio::test]
+async fn the_history_of_a_repository_is_unread() {
+    let (program, id) = (Program::new().await, new_id());
+    let (server, owner) = (&program.office.scene.server, &program.office.scene.owner);
+    let told = read(server, owner, id, &[BRIEF, VAGUE]).await;
+    let deliverable = [("app/.git/description", TELLING), ("app/memo.txt", VAGUE)];
+    let work =
+        Work::under(id, server, owner, [&[("brief.txt", BRIEF)], &deliverable]).await.unwrap();
+    for (at, file) in [BRIEF, VAGUE].into_iter().enumerate() {
+        decide(server, owner, id, file, json!({ "reading": told[at]["receipt"] }))
+            .await
+            .status(204);
+    }
+    work.attest(server, owner).await;
+    let state = program.state(id).await;
+    assert_eq!((&state["unread"], &state["recognized"]), (&json!(1), &json!(0)));
 }

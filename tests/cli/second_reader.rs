@@ -380,3 +380,34 @@ fn a_small_context_gets_smaller_parts_and_a_reasoning_model_more_tokens() {
     let read = String::from_iter(whole.try_iter());
     assert!(lines.iter().all(|line| read.contains(line.trim())));
 }
+
+#[test]
+fn the_history_of_a_repository_is_reported_as_not_read_and_its_hooks_are_not_listed() {
+    let (folder, model) =
+        (Folder::new(""), crate::support::language_model::LanguageModel::quoting(&[]));
+    let [repository, out] = ["app", "out"].map(|it| folder.at(it));
+    fs::create_dir(&repository).unwrap();
+    fs::write(folder.at("app/a.txt"), "It is anonymous.").unwrap();
+    let commit =
+        ["-c", "user.name=dev", "-c", "user.email=dev@example.org", "commit", "-qm", "Start"];
+    for words in [&["init", "-q"][..], &["add", "."], &commit] {
+        assert!(
+            std::process::Command::new("git")
+                .args(words)
+                .current_dir(&repository)
+                .status()
+                .unwrap()
+                .success()
+        );
+    }
+    fs::create_dir_all(folder.at("app/.git/hooks")).unwrap();
+    fs::write(folder.at("app/.git/hooks/a.sample"), "Written in Qualtrough.").unwrap();
+    let options =
+        ["--anonymize", "--no-model", "--strict", "--out", &out, "--second-reader", &model.url];
+    let run = attestry(&[&["scrub", &repository], &options[..]].concat()).exits(REFUSED);
+    assert!(run.stderr.contains("history is not sent"), "{run:?}");
+    assert!(
+        !["It named no client", "Qualtrough"].iter().any(|it| run.stdout.contains(it)),
+        "{run:?}"
+    );
+}

@@ -44,6 +44,8 @@ pub struct People {
     pub recorded_decisions: Vec<(u64, attestry_proof::payload::Payload)>,
     /// The same for the times that a second reader was given the text.
     pub second_readings: Vec<(u64, attestry_proof::record::SecondReading)>,
+    /// The same for approvals of recognized or unread work.
+    pub approvals: Vec<(u64, attestry_proof::record::Approval)>,
     /// The judges and experts that consumers named as recipients, each with the first entry that did so.
     pub graders: BTreeMap<String, u64>,
     /// Each answer about the end client, with its position.

@@ -79,6 +79,10 @@ pub(super) fn search(
         let original = copies.sources.get(name).map_or("", |it| &it.original);
         reader.read((name, original), text, &listed, search.has_open_name(original, text))
     })?;
+    let heads = written.iter().filter_map(|it| it.name.strip_suffix("/HEAD"));
+    for folder in heads.filter(|it| it.rsplit('/').next() == Some(".git")) {
+        reader.skip_history(folder.to_owned());
+    }
     reader.suggest_in(plan);
     Ok(())
 }

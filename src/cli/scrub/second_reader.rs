@@ -106,6 +106,13 @@ impl Session {
         Ok(())
     }
 
+    /// Notes a repository's history, which is not sent.
+    pub(super) fn skip_history(&mut self, file: String) {
+        let (clients, passages, error) = Default::default();
+        let not_read = Some(Unread::History);
+        self.files.push(FileRead { file, clients, recognized: false, passages, not_read, error });
+    }
+
     /// Adds the passages to the plan, and drops each wording that the plan cannot offer.
     pub(super) fn suggest_in(&mut self, plan: &mut Plan) {
         for passage in self.files.iter_mut().flat_map(|file| &mut file.passages) {

@@ -134,6 +134,15 @@ pub(super) fn overview(document: &mut Document, dossier: &Dossier, people: &Peop
         });
         rows.push(("Second reader, not in the timeline", lines.collect()));
     }
+    if !people.approvals.is_empty() {
+        let lines = people.approvals.iter().map(|(index, it)| {
+            format!(
+                "Approved by {} with {} recognized and {} unread files, for the redaction check in entry {} (entry {index})",
+                who(people, &it.approved_by.to_string()), it.recognized_files, it.unread_files, it.redaction_check
+            )
+        });
+        rows.push(("Approvals, not in the timeline", lines.collect()));
+    }
     if !people.appointments.is_empty() {
         let line = |(key, how): &(String, crate::people::Appointment)| {
             format!("{}: {}", sentence(&who(people, key)).trim_end_matches('.'), how.sentence())

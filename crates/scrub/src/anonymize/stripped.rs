@@ -44,7 +44,7 @@ impl<'s> Stripper<'s> {
             };
             File::opened_by(name.clone(), move || self.open(at, &name, open()?))
         };
-        files.into_iter().enumerate().map(strip).collect()
+        files.into_iter().filter(|it| !is_dropped(&it.name)).enumerate().map(strip).collect()
     }
 
     fn open<'f>(
@@ -75,4 +75,19 @@ impl<'s> Stripper<'s> {
         }
         Ok(Box::new(Cursor::new(stripped)))
     }
+}
+
+/// Whether a file is one of a repository's own that its copy lacks.
+fn is_dropped(name: &str) -> bool {
+    const DROPPED: [&str; 7] = [
+        "hooks/",
+        "logs/",
+        "info/exclude",
+        "description",
+        "COMMIT_EDITMSG",
+        "FETCH_HEAD",
+        "ORIG_HEAD",
+    ];
+    repository_of(name)
+        .is_some_and(|root| DROPPED.iter().any(|it| name[root.len() + 1..].starts_with(it)))
 }

@@ -149,6 +149,13 @@ impl Job {
         self.replacer.as_ref().map(|replacer| replacer.find(text)).unwrap_or_default()
     }
 
+    /// Whether one of these edits replaces a passage, which a formula would put together again.
+    pub(crate) fn has_passage(&self, edits: &[Edit]) -> bool {
+        self.replacer
+            .as_ref()
+            .is_some_and(|it| edits.iter().any(|edit| it.rows[edit.row].is_passage()))
+    }
+
     /// Whether a text has a figure that the plan names as a term. A formula would calculate it again, whereas one that shows
     /// an account number reads another replaced cell.
     pub(crate) fn has_figure(&self, text: &str) -> bool {

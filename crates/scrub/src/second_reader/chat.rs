@@ -154,15 +154,14 @@ fn shortfall(text: &str, tokens: Option<u64>, check: Option<&str>) -> Option<Unr
     let is_echoed = check.map(|said| said.to_lowercase().contains(&codes(text)[1]));
     let Some(tokens) = tokens.filter(|it| *it > 0) else {
         return match is_echoed {
-            _ if !is_divisible(text) => None,
             Some(true) => None,
             Some(false) => Some(Unread::Truncated),
-            None => Some(Unread::Unconfirmed),
+            None => is_divisible(text).then_some(Unread::Unconfirmed),
         };
     };
     // A cut prompt has the size of the context or of its half, and those are multiples of 512.
     let is_round = tokens >= 500 && (tokens + 8) % 512 <= 16;
-    let is_cut = is_divisible(text) && tokens < fewest_tokens(text)
+    let is_cut = tokens < fewest_tokens(text)
         || is_echoed != Some(true) && is_round && (is_divisible(text) || is_echoed.is_some())
         // A small model may garble the code, but no context is too small for a short prompt.
         || is_echoed == Some(false) && tokens >= SMALLEST_CONTEXT;

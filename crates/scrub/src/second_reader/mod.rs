@@ -130,6 +130,8 @@ pub enum Unread {
     NoText,
     /// The copy was not sent, because it may still have a name of the deny list.
     ListedName,
+    /// The history of a repository in a folder is not sent.
+    History,
 }
 
 impl fmt::Display for Unread {
@@ -150,6 +152,7 @@ impl fmt::Display for Unread {
             Self::Unconfirmed => f.write_str("the server did not confirm that the model got all of the text"),
             Self::OverBudget => f.write_str("the budget for reading was used up"),
             Self::ListedName => f.write_str("it was not sent, since it may still have a listed name; decide about that first"),
+            Self::History => f.write_str("a repository's history is not sent; to have it read, put the repository into a ZIP or TAR file"),
             Self::NoText => f.write_str("it has images or other content without readable text"),
         }
     }

@@ -108,7 +108,7 @@ fn a_guess_edits_no_date_and_no_name_spans_two_cells() {
     let scanner = credulous();
     let (plan, copied) = anonymize(&scanner, "a.xlsx", &file("next-cell.xlsx"));
     assert!(plan.rows.iter().all(|row| !row.value.contains(['\n', '\t'])));
-    assert!(received(&scanner, &copied).contains("United States of America\t"), "{plan:#?}");
+    assert!(received(&scanner, &copied).contains("United States of America\n"), "{plan:#?}");
     let (_, copied) = anonymize(&scanner, "a.pdf", &file("month.pdf"));
     assert!(received(&scanner, &copied).contains("9. Mai 2019"));
 }

@@ -121,6 +121,25 @@ fn a_wording_applies_only_where_it_was_quoted_and_other_places_are_listed() {
 }
 
 #[test]
+fn a_formula_does_not_put_a_replaced_passage_together_again() {
+    const SHEET: &str = "xl/worksheets/sheet1.xml";
+    let mut book = super::parts(&super::copies::file("next-cell.xlsx"));
+    let row = r#"<row r="9"><c r="A9" t="str"><f>"the sole "&amp;"navy vendor"</f><v>the sole navy vendor</v></c></row></sheetData>"#;
+    let sheet = String::from_utf8_lossy(&book[SHEET]).replace("</sheetData>", row);
+    book.insert(SHEET.to_owned(), sheet.into_bytes());
+    let book = super::package(&book);
+    let open = br#"<?xml version="1.0"?><office:document xmlns:office="urn:oasis:names:tc:opendocument:xmlns:office:1.0" xmlns:table="urn:oasis:names:tc:opendocument:xmlns:table:1.0" xmlns:text="urn:oasis:names:tc:opendocument:xmlns:text:1.0" office:mimetype="application/vnd.oasis.opendocument.spreadsheet"><office:body><office:spreadsheet><table:table table:name="A"><table:table-row><table:table-cell table:formula="of:=&quot;the sole &quot;&amp;&quot;navy vendor&quot;" office:value-type="string" office:string-value="the sole navy vendor"><text:p>the sole navy vendor</text:p></table:table-cell></table:table-row></table:table></office:spreadsheet></office:body></office:document>"#;
+    for (name, bytes) in [("a.xlsx", &book[..]), ("a.fods", open)] {
+        let mut work = Work::new(name, bytes);
+        work.accept(&[("sole navy vendor".to_owned(), "firm".to_owned())]);
+        assert!(
+            work.received().contains("the firm") && !super::has(&work.copied, "navy"),
+            "{name}"
+        );
+    }
+}
+
+#[test]
 fn a_file_name_is_read_and_can_be_reworded() {
     let mut work = Work::new("Zorvanta takeover draft.txt", b"We have no remarks.");
     assert!(work.received().starts_with("⟦Zorvanta takeover draft.txt⟧\n"));

@@ -93,6 +93,12 @@ fn an_answer_counts_only_if_the_response_shows_that_the_text_was_read_whole() {
             "{tokens:?} {check}"
         );
     }
+    // A short text is no excuse for a wrong code or a count that is too low.
+    for (tokens, check) in [(None, "abc123"), (Some(20), "")] {
+        let said = json!({ "check": check, "client": "", "passages": [] }).to_string();
+        let response = json!({ "choices": [{ "message": { "content": said } }], "usage": { "prompt_tokens": tokens } });
+        assert_eq!(answer(response.to_string().as_bytes(), &text[..900]), Err(Unread::Truncated));
+    }
 }
 
 #[test]

@@ -133,6 +133,11 @@ impl ClearanceService {
             }
             Some(info) if info.approved_by.is_some() => return Ok(info),
             Some(info) if info.is_waiting => info,
+            _ if !record.lifecycle().may_be_cleared() => {
+                return Err(refused(
+                    "the submission is held, quarantined or withdrawn, so it cannot be approved now",
+                ));
+            }
             _ => return Err(refused("the submission does not wait for approval")),
         };
         let approved_by = KeyId(officer.key.thumbprint());

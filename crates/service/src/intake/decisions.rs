@@ -63,7 +63,13 @@ fn passages_of(notes: &HashMap<Hash, Note>) -> Vec<Quote> {
 
 /// Whether a file is one that the anonymizer makes no list for.
 fn is_exempt(path: &str, sha256: Hash) -> bool {
-    is_extracted(path) || path.split('/').any(|name| name == ".git") || sha256 == Hash::of(b"")
+    is_extracted(path) || history_of(path).is_some() || sha256 == Hash::of(b"")
+}
+
+/// The `.git` folder that a file is in.
+fn history_of(path: &str) -> Option<&str> {
+    let mut folders = path.match_indices('/').map(|(at, _)| &path[..at]).chain([path]);
+    folders.find(|it| it.rsplit('/').next() == Some(".git"))
 }
 
 impl IntakeService {
@@ -235,7 +241,21 @@ impl IntakeService {
     ) -> Result<DecisionsInfo, ServiceError> {
         let (notes, _) = self.notes_until(submission, position).await?;
         let mut listed = self.files_of(submission, sides).await?;
-        listed.retain(|(path, sha256)| !is_exempt(path, *sha256) && !erased.contains(sha256));
+        listed.retain(|(_, sha256)| !erased.contains(sha256));
+        // A repository's history has no list, and the second reader does not get it.
+        let histories = BTreeSet::from_iter(
+            listed.iter().filter_map(|it| history_of(&it.0)).map(str::to_owned),
+        );
+        let histories = histories.into_iter().map(|path| FileDecisionsInfo {
+            path,
+            undecided_count: (!notes.is_empty()).then_some(0),
+            undecided: Vec::new(),
+            kept: Vec::new(),
+            read: "nothing".to_owned(),
+            recognized: false,
+            passages: Vec::new(),
+        });
+        listed.retain(|(path, sha256)| !is_exempt(path, *sha256));
         // A file that was edited by hand comes without a note, and may still have an earlier version's passages.
         let (quoted, unknown) =
             (passages_of(&notes), listed.iter().filter(|it| !notes.contains_key(&it.1)));
@@ -280,7 +300,7 @@ impl IntakeService {
                     .collect(),
             }
         };
-        Ok(DecisionsInfo { files: listed.into_iter().map(info).collect() })
+        Ok(DecisionsInfo { files: listed.into_iter().map(info).chain(histories).collect() })
     }
 
     pub(crate) async fn current_decisions(

@@ -43,6 +43,15 @@ impl Open {
         }
     }
 
+    /// Drops the formula and the stored value, from which the shown text would come back.
+    fn keep_only_text(&self, edits: &mut Edits) {
+        let stored = self.value.iter().map(|(name, _)| name.as_str());
+        for name in stored.chain(["table:formula", "office:string-value"]) {
+            edits.attribute(self.at, name, None);
+        }
+        self.types.iter().for_each(|name| edits.attribute(self.at, name, Some("string")));
+    }
+
     /// Replaces a number or date that is a planned value as a whole; `None` if it stays.
     fn replace(&self, job: &mut Job, edits: &mut Edits) -> Option<()> {
         let (attribute, value) = self.value.as_ref()?;
@@ -108,6 +117,9 @@ pub(super) fn replace(
             let changed = match cell.replace(job, &mut edits) {
                 Some(()) => &mut changes.numbers,
                 None if !cell.text.is_empty() && !job.find(&cell.text).is_empty() => {
+                    if job.has_passage(&job.find(&cell.text)) {
+                        cell.keep_only_text(&mut edits);
+                    }
                     &mut changes.texts
                 }
                 None => return,

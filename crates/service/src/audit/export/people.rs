@@ -51,13 +51,17 @@ impl AuditService {
             recorded_decisions
                 .extend(recorded.map(|(at, it)| (at.0, it)).filter(|(at, _)| *at < index.size));
         }
-        let mut second_readings = Vec::new();
+        let (mut second_readings, mut approvals) = (Vec::new(), Vec::new());
         if index.reader.is_shown_all() || index.reader == attestry_proof::pack::Reader::Contractor {
             let records = Box::pin(self.kernel.open_records(index.subject.0)).await?;
             let readings = records
                 .iter()
                 .filter_map(|it| Some((it.index.0, it.record.second_reading()?.clone())));
             second_readings.extend(readings.filter(|(at, _)| *at < index.size));
+            let given =
+                records.iter().filter_map(|it| Some((it.index.0, it.record.approval()?.clone())));
+            approvals
+                .extend(given.filter(|(at, _)| *at < index.size && index.reader.is_shown_all()));
         }
         let mut end_clients = Vec::new();
         if matches!(index.reader, Reader::Legal | Reader::Contractor) {
@@ -69,6 +73,7 @@ impl AuditService {
         Ok(People {
             graders: self.graders_of(dossier).await?,
             second_readings,
+            approvals,
             end_clients,
             questions,
             appointments,

@@ -25,6 +25,9 @@ import { current, idOf } from "./state.js";
 /** @type {Map<string, string[]>} The guesses at the client, by the hash of a copy. They are never saved. */
 const guesses = new Map();
 
+/** @param {Copy} copy Whether it is part of a repository's history, which is not sent. */
+const isHistory = ({ path }) => /(^|\/)\.git\//.test(path);
+
 /** @param {Copy} copy The second reader's last reading of this copy, or of an earlier one of its original. */
 export function readingOf({ original = "" }) {
   const reading = stored.readings?.[original];
@@ -37,7 +40,7 @@ export function readingOf({ original = "" }) {
  */
 function verdictOn({ files }) {
   // Extracted text repeats its source.
-  const own = files.filter(({ path, file, original }) => file.size > 0 && !original?.endsWith("/") && !/(^|\/)\.git\//.test(path));
+  const own = files.filter(({ file, original }) => file.size > 0 && !original?.endsWith("/"));
   const readings = own.map((copy) => (readingOf(copy)?.digest === copy.digest ? readingOf(copy) : undefined));
   if (readings.some((reading) => reading?.isRecognized)) return "recognized";
   if (!own.some(readingOf)) return "unchecked";
@@ -47,7 +50,7 @@ function verdictOn({ files }) {
 /** @param {import("./state.js").Prepared} prepared Says before signing whether a reader still recognizes the client, and how much is undecided. */
 export function showAnonymity(prepared) {
   const verdict = verdictOn(prepared);
-  const remaining = new Set(prepared.files.flatMap(({ remains }) => remains?.values ?? []));
+  const remaining = new Set(readable().flatMap(({ remains }) => remains?.values ?? []));
   const undecided = draft.rows.filter((row) => row.is_suggestion && remaining.has(idOf(row))).length;
   at("anonymity").className = verdict === "recognized" ? "ask" : "inset";
   at("anonymity-unchecked").hidden = verdict !== "unchecked";
@@ -59,7 +62,7 @@ export function showAnonymity(prepared) {
 }
 
 /** @returns {Copy[]} The anonymized files. Extracted text repeats its source, and a file that is submitted unchanged is an original. */
-const readable = () => stored.prepared?.files.filter(({ remains, path }) => remains && !/(^|\/)\.git\//.test(path)) ?? [];
+const readable = () => stored.prepared?.files.filter((copy) => copy.remains && !isHistory(copy)) ?? [];
 
 /** @param {Copy} copy Whether reading it could tell more. Images stay unread however often it is sent. */
 function isDue(copy) {
@@ -129,6 +132,7 @@ export function showReadings() {
   drawn = key;
   if (!copies.some(readingOf)) return at("reader-results").replaceChildren();
   const [list, said] = [element("ul", {}), copies.flatMap(lines)];
+  if (stored.prepared?.files.some(isHistory)) said.push([element("strong", {}, say("view-reader-history"))]);
   const clients = [...new Set(copies.flatMap(({ digest }) => guesses.get(digest) ?? []))];
   appendSome(list, said, (line) => element("li", {}, ...line));
   const hasPassages = copies.some((copy) => readingOf(copy)?.digest === copy.digest && readingOf(copy)?.passages.length);

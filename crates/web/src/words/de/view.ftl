@@ -138,6 +138,7 @@ view-anonymity-undecided = Aufgelistete Einträge, die ohne Ihre Entscheidung in
 view-reader-recognized = Es konnte Ihren Kunden noch nennen.
 view-reader-was-recognized = Vor Ihren letzten Änderungen hat es Ihren Kunden genannt. Senden Sie die Kopien erneut, um sie zu prüfen.
 view-reader-not-recognized = Es hat keinen Kunden genannt.
+view-reader-history = Der Verlauf eines Repositorys wurde nicht gelesen. Packen Sie das Repository dafür in eine ZIP- oder TAR-Datei.
 view-reader-error = Der Anbieter meldet: „{ $value }“
 view-unread-out-of-tokens = Das Modell hat seine Antwort nicht beendet
 view-unread-truncated = Der Text ist für das Modell zu lang

@@ -138,6 +138,7 @@ view-anonymity-undecided = Listed items that stay in the copies without your dec
 view-reader-recognized = It could still name your client.
 view-reader-was-recognized = It named your client before your last changes. Send the copies again to check them.
 view-reader-not-recognized = It named no client.
+view-reader-history = A repository’s history was not read. To have it read, put the repository into a ZIP or TAR file.
 view-reader-error = The provider said: “{ $value }”
 view-unread-out-of-tokens = the model did not finish its answer
 view-unread-truncated = the text is too long for the model

@@ -122,6 +122,9 @@ impl Book {
             };
             if !found.is_empty() {
                 replaced.changes.texts.entry(sheet).or_default().insert(cursor.at);
+                if job.has_passage(found) {
+                    groups.freeze(&cell, &quoted(&Edit::apply(&shown, found)), &mut edits);
+                }
             }
             let header = self.headers.get(&(sheet, cursor.at));
             let header = header.filter(|_| self.model.removal(sheet, cursor.at).is_none());
