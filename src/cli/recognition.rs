@@ -79,7 +79,7 @@ pub(super) fn approve(arguments: &Arguments, output: &Output) -> Result<ExitCode
         None if info.is_waiting => {
             output.line("it waits for approval; read its files, then run this again with --yes")
         }
-        None => output.line("it does not wait for approval"),
+        None => output.line("it has no valid approval, and does not wait for one now"),
     }
     output.json(&info);
     Ok(if info.is_waiting { ExitCode::from(REFUSED) } else { ExitCode::SUCCESS })

@@ -134,12 +134,14 @@ fn a_restore_that_loses_no_entry_keeps_settings_ends_requests_and_pauses_nothing
     });
     scene.run("eve", &["program", "originals", "pilot", "--forbid"]).exits(DONE);
     scene.run("eve", &["program", "decisions", "pilot", "--require"]).exits(DONE);
+    scene.run("eve", &["program", "approval", "pilot", "--require"]).exits(DONE);
 
     // It needs no successor, unless a background job has logged something since the backup.
     let (scene, restored) = after_loss(scene, &[], &SECOND);
     let setting = |name: &str| scene.run("eve", &["program", name, "pilot"]).exits(DONE).json();
     assert_eq!(setting("originals")["allowed"], false);
     assert_eq!(setting("decisions")["required"], true);
+    assert_eq!(setting("approval")["required"], true);
     assert_eq!(requests(&scene), json!([]));
     let lost = restored["may_be_lost"].to_string();
     assert!(lost.contains("passkeys"), "{lost}");

@@ -8,12 +8,15 @@ use crate::detect::columns::position;
 use crate::finding::Channel;
 use crate::fix::formula::{Dialect, Token, tokens};
 use crate::gather::{WORKBOOK, is_read};
-use crate::read::office::words::PART_NAME;
+use crate::read::office::words::{PART_NAME, is_format_words};
 use crate::transcript::Transcript;
 
 /// The brackets around the name of a file or a sheet, which has a line of its own.
 pub(crate) const OPEN: char = '⟦';
 pub(crate) const CLOSE: char = '⟧';
+
+/// The heading of the text that a file has without displaying it.
+const OTHER_TEXT: &str = "⟦other text in the file⟧\n";
 
 /// Most tabs that stand for empty cells.
 const GAP_MAX: u32 = 16;
@@ -37,6 +40,18 @@ pub(crate) fn is_shown(block: &Block, place: Place, text: &str) -> bool {
         Channel::PictureText | Channel::ExternalLink => true,
         channel => is_read(channel),
     }
+}
+
+/// Whether a person may have written a piece of markup or a setting.
+fn is_wording(text: &str) -> bool {
+    let is_word = |it: &str| it.chars().count() > 3 || !it.is_ascii();
+    text.split(|c: char| !c.is_alphabetic()).any(is_word)
+        && (!text.is_ascii() || !is_format_words(text.trim()))
+}
+
+/// A received text without the text that the file does not display.
+pub(crate) fn shown_part(text: &str) -> &str {
+    text.rsplit_once(OTHER_TEXT).map_or(text, |(shown, _)| shown)
 }
 
 /// Whether the line at an offset of a received text is the name of a file or a sheet.
@@ -97,12 +112,28 @@ pub(crate) fn split(block: &Block, keeps_stored: bool) -> [Block; 2] {
 }
 
 impl Transcript {
+    /// Adds to the body what a recipient could find by looking further, such as bookmarks, prompts and strings in formulas.
+    pub(crate) fn add_other_text(&mut self, bytes_max: usize) {
+        let mut known = std::collections::HashSet::<&str>::from_iter(
+            self.body.split(['\n', '\t']).map(str::trim),
+        );
+        let lines = self.rest.lines().map(|line| line.trim().trim_matches('"'));
+        let lines = Vec::from_iter(lines.filter(|line| is_wording(line) && known.insert(line)));
+        if !lines.is_empty() {
+            let other = format!("{OTHER_TEXT}{}\n", lines.join("\n"));
+            self.write(&other, bytes_max);
+        }
+    }
+
     /// Adds what is shown of a block to the body, a row of cells on one line. Its properties and the names and strings in its
     /// formulas go to the rest.
     pub(crate) fn receive(&mut self, block: &Block, bytes_max: usize) {
         let (mut sheet, mut last) = (block.sheet().filter(|it| !it.is_empty()), None);
         for (place, text) in block.each() {
             if matches!(place.channel, Channel::OtherPart | Channel::RevisionId) {
+                if text.trim().contains(' ') && is_wording(text) {
+                    self.note(text, bytes_max);
+                }
                 continue;
             } else if place.shape == Shape::Formula {
                 for (range, token) in tokens(text, Dialect::Excel) {

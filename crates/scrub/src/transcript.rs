@@ -116,7 +116,9 @@ impl Scanner {
         gathering.is_received = true;
         scan.shown = Some(gathering);
         scan.file(&Site::outermost(name), bytes);
-        scan.take_transcript()
+        let mut received = scan.take_transcript();
+        received.add_other_text(bytes_max);
+        received
     }
 }
 

@@ -2,7 +2,10 @@
 
 use std::{collections::BTreeSet, path::Path};
 
-use attestry_scrub::{Copier, Plan, Report, Scanner, anonymize::EntityKind};
+use attestry_scrub::{
+    Copier, Plan, Report, Scanner,
+    anonymize::{Action, EntityKind},
+};
 use attestry_sdk::{
     Stage,
     scan::files::{InputFile, files_below},
@@ -85,6 +88,14 @@ pub(super) fn run(
                 .records
                 .entry(name.to_owned())
                 .and_modify(|(.., record)| record.recognized = true);
+        }
+        for row in plan.rows.iter().filter(|it| {
+            it.kind == EntityKind::Passage && it.action != Action::Keep && it.count == 0
+        }) {
+            output.caution(format_args!(
+                "the passage {:?} was not found in the copies, so nothing was removed for it",
+                row.value
+            ));
         }
         for name in scanner.name_check(plan).kept_names(plan) {
             output.caution(format_args!("{name:?} names a listed party, and stays because the plan keeps it; delete its row to have it replaced"));

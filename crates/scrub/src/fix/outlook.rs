@@ -45,6 +45,10 @@ fn mailbox(Mailbox { name, address }: &Mailbox) -> String {
 }
 
 fn written(job: &mut Job, path: &[String], message: &Message, depth: usize) -> String {
+    if message.has_fields {
+        let note = "It is an appointment, a contact or a task. Its times, places and other fields were left out; save it as a PDF to keep them.";
+        job.note(path, Effect::Lost, "fields-lost", note);
+    }
     let mut out = String::new();
     for (header, list) in
         [("From", message.from.as_slice()), ("To", &message.to), ("Cc", &message.cc)]

@@ -175,3 +175,45 @@ fn a_house_number_is_no_address_and_a_year_in_a_namespace_blocks_no_copy() {
     let mut plan = Plan::parse(b"kind,value,action\nterm,2006,redact\n").unwrap();
     super::passages::copy_and_check(&listing(CLIENT), &mut plan, "a.xlsx", &file("formulas.xlsx"));
 }
+
+#[test]
+fn a_count_in_a_cell_and_the_account_of_a_tool_stay() {
+    let table =
+        "Project,Cost\n57 CBM Wells located in Campbell County,900\nTunnel 1 Pump Station,400\n";
+    let script = "Install [tmux](https://github.com/tmux/tmux) with `brew install tmux`.\n";
+    for (name, content) in [("a.csv", table), ("a.md", script)] {
+        let (scanner, bytes) = (listing(CLIENT), content.as_bytes());
+        let mut plan = scanner.plan(vec![File::of(name, bytes)]);
+        assert_eq!(
+            text(&super::passages::copy_and_check(&scanner, &mut plan, name, bytes)),
+            content
+        );
+    }
+}
+
+#[test]
+fn a_page_whose_content_cannot_be_parsed_has_no_copy() {
+    let objects = [
+        "<</Type/Catalog/Pages 2 0 R>>",
+        "<</Type/Pages/Kids[3 0 R]/Count 1>>",
+        "<</Type/Page/Parent 2 0 R/MediaBox[0 0 99 99]/Contents[4 0 R]>>",
+        "<</Length 3>>\r\n\tstream\r\n\t0 0 9 9 re f\r\n\tendstream",
+    ];
+    let (mut pdf, mut table) = ("%PDF-1.3\n".to_owned(), String::new());
+    for (at, object) in objects.iter().enumerate() {
+        table += &format!("{:010} 00000 n \n", pdf.len());
+        pdf += &format!("{} 0 obj\n{object}\nendobj\n", at + 1);
+    }
+    let pdf = format!(
+        "{pdf}xref\n0 5\n0000000000 65535 f \n{table}trailer\n<</Size 5/Root 1 0 R>>\nstartxref\n{}\n%%EOF\n",
+        pdf.len()
+    );
+    let scanner = listing(CLIENT);
+    let copier = attestry_scrub::Copier::new(&scanner).with_plan(&Plan::default()).unwrap();
+    let copied = copier.copy("a.pdf", pdf.as_bytes());
+    assert!(
+        copied.bytes.is_none() && copied.notes[0].message.contains("damaged"),
+        "{:?}",
+        copied.notes
+    );
+}

@@ -177,3 +177,10 @@ fn the_content_of_a_signed_message_is_anonymized_as_a_message() {
     assert!(copy.contains(&format!("{} pays.", super::stand_in(&plan, "Brinewell"))), "{copy}");
     assert!(!copy.contains("signer"), "{copy}");
 }
+
+#[test]
+fn the_loss_of_an_appointments_fields_is_noted() {
+    let bytes = legacy(&[], &[("001A001E", b"IPM.Appointment"), ("0037001E", b"Review")]);
+    let (_, copied) = anonymize(&listing("Brinewell"), "a.msg", &bytes);
+    assert!(copied.notes.iter().any(|note| note.code == "fields-lost"), "{:?}", copied.notes);
+}

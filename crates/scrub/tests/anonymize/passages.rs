@@ -140,6 +140,45 @@ fn a_formula_does_not_put_a_replaced_passage_together_again() {
 }
 
 #[test]
+fn a_passage_whose_stand_in_has_changed_is_reported() {
+    let memo = b"Our client Brinewell Pumps Ltd went bankrupt in May of that year.";
+    for (from, to, left) in [("", " went bankrupt", "went bankrupt"), ("client ", "", "client")] {
+        let mut work = Work::new("a.txt", memo);
+        let name = stand_in(&work.plan, "Brinewell Pumps Ltd").to_owned();
+        work.accept(&[(format!("{from}{name}{to}"), "thing".to_owned())]);
+        assert!(!text(&work.copied).contains(left));
+        work.plan.rows[0].stand_in = "Omega Tools Inc".to_owned();
+        work.accept(&[]);
+        assert_eq!(work.unapplied(), [left]);
+    }
+}
+
+#[test]
+fn a_passage_that_an_earlier_copy_has_lost_is_not_reported() {
+    let mut work =
+        Work::new("a.txt", b"We own a deep mine near the coast. Nobody likes the deep mine much.");
+    work.accept(&[("deep mine".to_owned(), "site".to_owned())]);
+    let earlier = work.copied.bytes.clone().unwrap();
+    let again = copy_and_check(&work.scanner, &mut work.plan, "a.txt", &earlier);
+    assert_eq!((again.bytes.as_ref(), work.unapplied().len()), (Some(&earlier), 0));
+}
+
+#[test]
+fn the_reader_gets_the_text_that_a_file_has_without_displaying_it() {
+    const SHEET: &str = "xl/worksheets/sheet1.xml";
+    let mut book = super::parts(&super::copies::file("next-cell.xlsx"));
+    let more = r#"<row r="9"><c r="A9" t="str"><f>IF(1,"no","royal dairy")</f><v>no</v></c></row></sheetData>
+        <dataValidations><dataValidation sqref="A1" prompt="navy vendor"/></dataValidations>"#;
+    let sheet = String::from_utf8_lossy(&book[SHEET]).replace("</sheetData>", more);
+    book.insert(SHEET.to_owned(), sheet.into_bytes());
+    let page = br#"<html><body><!-- royal dairy --><p title="navy vendor">Hello</p></body></html>"#;
+    for (name, bytes) in [("a.xlsx", &super::package(&book)[..]), ("a.html", page)] {
+        let received = Work::new(name, bytes).received();
+        assert!(received.contains("royal dairy") && received.contains("navy vendor"), "{received}");
+    }
+}
+
+#[test]
 fn a_file_name_is_read_and_can_be_reworded() {
     let mut work = Work::new("Zorvanta takeover draft.txt", b"We have no remarks.");
     assert!(work.received().starts_with("⟦Zorvanta takeover draft.txt⟧\n"));
@@ -189,6 +228,9 @@ fn decide_at_random(rounds: usize) -> (usize, usize) {
         let mut work = Work::new(sample.rsplit('/').next().expect("a name"), &bytes);
         let before = work.received();
         let lines = before
+            .split("⟦other text")
+            .next()
+            .unwrap_or_default()
             .split(['\n', '\t'])
             .filter(|it| !it.starts_with('⟦') && it.contains(char::is_alphabetic));
         let (mut lines, mut quoted) = (Vec::from_iter(lines), Vec::new());

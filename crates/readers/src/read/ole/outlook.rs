@@ -22,6 +22,8 @@ pub struct Mailbox {
 
 #[derive(Default)]
 pub struct Message {
+    /// Whether it is an appointment, a contact or a task, whose fields an e-mail lacks.
+    pub has_fields: bool,
     pub from: Option<Mailbox>,
     pub to: Vec<Mailbox>,
     pub cc: Vec<Mailbox>,
@@ -160,7 +162,17 @@ impl<'f> Storage<'f> {
         if depth > self.budget.limits().depth_max {
             return Err(Reason::TooDeep);
         }
+        let class = self.text(&[0x001a])?.unwrap_or_default().to_lowercase();
         let mut message = Message {
+            has_fields: [
+                "ipm.appointment",
+                "ipm.schedule",
+                "ipm.contact",
+                "ipm.distlist",
+                "ipm.task",
+            ]
+            .iter()
+            .any(|it| class.starts_with(it)),
             from: self.mailbox(&[0x0042, 0x0c1a], &[0x5d02, 0x5d01, 0x0065, 0x0c1f])?,
             subject: self.text(&[0x0037])?.unwrap_or_default(),
             date: self.date(0x0039).or_else(|| self.date(0x0e06)),

@@ -106,18 +106,27 @@ impl Pdf {
         Some(PageDict { dict, resources, shown, display })
     }
 
+    /// Whether a reference is to an object that the file has and the parser did not load.
+    fn is_unparsed(&self, reference: &Object) -> bool {
+        reference.as_reference().is_ok_and(|id| {
+            !self.doc.objects.contains_key(&id)
+                && self.doc.reference_table.get(id.0).is_some_and(lopdf::xref::XrefEntry::is_normal)
+        })
+    }
+
     /// The content of a page, its streams joined.
     pub fn content(&self, page: &PageDict<'_>) -> Unpacked {
         let mut all = Unpacked { content: Vec::new(), trouble: None };
-        let streams: Vec<&Object> = match get(&self.doc, page.dict, b"Contents") {
-            Some(Object::Array(parts)) => parts
-                .iter()
-                .filter_map(|part| self.doc.dereference(part).ok().map(|(_, object)| object))
-                .collect(),
-            Some(one) => vec![one],
-            None => Vec::new(),
+        let parts = match get(&self.doc, page.dict, b"Contents") {
+            Some(Object::Array(parts)) => parts.iter().collect(),
+            _ => Vec::from_iter(page.dict.get(b"Contents")),
         };
-        for stream in streams.iter().filter_map(|object| object.as_stream().ok()) {
+        for part in parts {
+            let Ok(stream) = self.doc.dereference(part).and_then(|(_, it)| it.as_stream()) else {
+                // The parser skips an object that it cannot read, and the page would seem to be empty.
+                all.trouble = all.trouble.or(self.is_unparsed(part).then_some(Reason::Broken));
+                continue;
+            };
             let part = self.unpack(stream);
             all.content.extend_from_slice(&part.content);
             all.content.push(b'\n');

@@ -204,9 +204,13 @@ impl Reading<'_> {
         street.end +=
             TOWN_NAME.find(&self.text[street.end..]).filter(|_| has_code).map_or(0, |it| it.end());
         let rest = &self.text[street.end..self.text.floor_char_boundary(street.end + 160)];
+        // In a cell, a count before a few capitalized words looks like a house number.
+        let mut is_strong =
+            !self.is_part_of_cell(&street) || STREET_WORD.is_match(&self.text[street.clone()]);
         if let Some(found) = AFTER_STREET.captures(rest)
             && let Some(town) = found.name("town")
         {
+            is_strong = true;
             self.contact(
                 EntityKind::Address,
                 street.end + town.start()..street.end + town.end(),
@@ -221,7 +225,7 @@ impl Reading<'_> {
             let is_place_alone =
                 !line.contains(char::is_numeric) && line.split_whitespace().count() < 2;
             if !range.is_empty() && !is_place_alone {
-                self.contact(EntityKind::Address, range, true);
+                self.contact(EntityKind::Address, range, is_strong);
             }
             start += line.len();
         }

@@ -97,6 +97,12 @@ impl Reading<'_> {
         containing(&self.cells, range.start).map(|cell| cell.end)
     }
 
+    /// Whether a range is in a cell that also has other text.
+    pub(super) fn is_part_of_cell(&self, range: &Range<usize>) -> bool {
+        containing(&self.cells, range.start)
+            .is_some_and(|cell| self.text[cell.clone()].trim().len() > range.len())
+    }
+
     pub(super) fn is_in_data(&self, range: &Range<usize>) -> bool {
         // A single word may end a longer name, as in "United States of America".
         let before = self.text[..range.start].strip_suffix(" of ").map(crate::fold::last_word);

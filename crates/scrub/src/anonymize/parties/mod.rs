@@ -377,7 +377,11 @@ impl<'s> Parties<'s> {
             // Code needs the accounts of its dependencies, and its documentation links to them.
             let is_needed =
                 self.seen.accounts_in_code.contains(account) || !self.seen.imports.is_empty();
-            if (party.is_some() || is_own || !is_needed && !vocabulary::is_public(account))
+            // An open-source tool has an account of its own name.
+            let is_tool = repository.len() > 2 && folded(account).starts_with(&folded(repository));
+            if (party.is_some()
+                || is_own
+                || !is_needed && !is_tool && !vocabulary::is_public(account))
                 && !self.covered.contains_key(&folded(account))
                 && !self.vocabulary.is_ordinary(account)
             {
@@ -431,6 +435,7 @@ impl<'s> Parties<'s> {
                     self.add(
                         Row::new(*kind, value.as_str()).listed_in(
                             match value.contains(char::is_alphabetic) {
+                                true if *kind == EntityKind::Address => Group::Other,
                                 true => Group::Handle,
                                 false => Group::Number,
                             },

@@ -6,6 +6,7 @@ use std::ops::Range;
 
 use super::around;
 use super::quotes::{occurrences, one_line, remainder, remaining_all};
+use crate::anonymize::forms::REDACTED;
 use crate::anonymize::{Action, EntityKind, Group, Plan, PlanError, Replacer, Row};
 use crate::fold::folded;
 use crate::scan::Scanner;
@@ -51,6 +52,23 @@ impl Copy<'_> {
         rest.and_then(|it| occurrences(&[it], self.text).pop()).unwrap_or_default()
     }
 
+    /// Where the longest run of an accepted quote's words still stands at its place, as it does after a stand-in in the quote
+    /// has changed. The words of its wording do not count.
+    fn words_left(&self, row: &Row, wordings: &[Range<usize>]) -> Vec<Range<usize>> {
+        const WORDS_MAX: usize = 48;
+        const LETTERS_MIN: usize = 4;
+        let (words, place) = (crate::fold::words(&row.value), row.place());
+        let words = &words[..words.len().min(WORDS_MAX)];
+        let runs = (1..=words.len()).rev().flat_map(|count| words.windows(count));
+        let runs = runs.map(|run| &row.value[run[0].start..run[run.len() - 1].end]);
+        let runs = Vec::from_iter(runs.filter(|run| folded(run).len() >= LETTERS_MIN));
+        let is_left = |it: &Range<usize>| {
+            place.is_near(self.text, it)
+                && !wordings.iter().any(|own| own.start < it.end && it.start < own.end)
+        };
+        Vec::from_iter(occurrences(&runs, self.text).into_iter().flatten().find(is_left))
+    }
+
     /// Adds a suggestion for each place that has no row yet, and returns the positions of the new rows.
     fn suggest(&mut self, plan: &mut Plan, like: &Row, places: Vec<Range<usize>>) -> Range<usize> {
         let first = plan.rows.len();
@@ -94,12 +112,24 @@ impl DecisionCheck {
                 continue;
             }
             let (row, done) = (&mut plan.rows[*at], replaced.get(at).copied().unwrap_or(0));
+            let mut wordings = Vec::new();
+            if done == 0 && given.action != Action::Keep {
+                let wording =
+                    if given.action == Action::Redact { REDACTED } else { &given.stand_in };
+                wordings = occurrences(&[wording], text).pop().unwrap_or_default();
+            }
+            // The original may be an earlier copy, in which it is replaced already.
+            let done =
+                done.max(wordings.iter().any(|it| matches!(place.fit(text, it), (1.., 0))).into());
             let mut left = found.clone();
             if done > 0 {
                 let is_in_wording = folded(&given.stand_in).contains(&folded(&given.value));
                 left.retain(|it| !is_in_wording && place.fit(text, it).1 == 0);
             } else if left.is_empty() {
                 left = place.choose(text, copy.remainder_of(&given.value));
+                if left.is_empty() && given.action != Action::Keep {
+                    left = copy.words_left(given, &wordings);
+                }
                 row.stand_in.retain(|_| {
                     left.is_empty() || given.action != Action::Keep && given.place.is_empty()
                 });
@@ -121,7 +151,7 @@ impl DecisionCheck {
             row.count += left.len() as u64;
             copy.covered.extend(left);
         }
-        for (range, at) in self.applied.leftovers(text) {
+        for (range, at) in self.applied.leftovers(crate::received::shown_part(text)) {
             missed.entry(at).or_default().push(range);
         }
         for (at, places) in missed {

@@ -60,6 +60,17 @@ impl Place<'_> {
         (count(true), count(false))
     }
 
+    /// Whether the words of one of its sides are a few words from a range.
+    fn is_near(&self, text: &str, range: &Range<usize>) -> bool {
+        const LETTERS_MAX: usize = 48;
+        let ([before, after], [first, second]) = (near(text, range).map(folded), &self.around);
+        !first.is_empty()
+            && before
+                .rfind(first.as_str())
+                .is_some_and(|at| before.len() - at - first.len() <= LETTERS_MAX)
+            || !second.is_empty() && after.find(second.as_str()).is_some_and(|at| at <= LETTERS_MAX)
+    }
+
     /// Those of a quote's occurrences that are meant. Other decisions may have changed the words around them.
     pub(crate) fn choose(&self, text: &str, mut found: Vec<Range<usize>>) -> Vec<Range<usize>> {
         if matches!(found.as_slice(), [only] if is_long(&text[only.clone()]))

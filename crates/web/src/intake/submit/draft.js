@@ -36,6 +36,7 @@ import { form, inStore, isEmptied, sending, thumbprint } from "./service.js";
  * @property {import("./state.js").SecondPass} [secondPass]
  * @property {import("./state.js").Prepared | null} [prepared]
  * @property {Record<string, import("./reader.js").Reading>} [readings] By the key of an original.
+ * @property {string[]} [recognized] The hashes of the earlier version's files for which the second reader gave a guess.
  * @property {import("./reader.js").Passage[]} [passages] The second reader's, until the plan has them.
  */
 

@@ -42,7 +42,7 @@ function verdictOn({ files }) {
   // Extracted text repeats its source.
   const own = files.filter(({ file, original }) => file.size > 0 && !original?.endsWith("/"));
   const readings = own.map((copy) => (readingOf(copy)?.digest === copy.digest ? readingOf(copy) : undefined));
-  if (readings.some((reading) => reading?.isRecognized)) return "recognized";
+  if (readings.some((reading) => reading?.isRecognized) || own.some(({ digest }) => stored.recognized?.includes(digest))) return "recognized";
   if (!own.some(readingOf)) return "unchecked";
   return readings.every((reading) => reading?.unread === null) ? "not-recognized" : "unread";
 }
@@ -96,6 +96,8 @@ export async function readCopies() {
 export async function earlierPassages() {
   if (!start.earlier) return [];
   const answer = await ask(place("decisions"), { method: "GET" }).then((it) => it.json()).catch(() => ({ files: [] }));
+  const paths = new Set(answer.files.flatMap((/** @type {{path: string, recognized?: boolean}} */ file) => (file.recognized ? [file.path] : [])));
+  stored.recognized = start.earlier.files.filter(({ path }) => paths.has(path)).map(({ sha256 }) => sha256);
   /** @type {Passage[]} */
   const passages = answer.files.flatMap((/** @type {{passages: Passage[]}} */ file) => file.passages);
   // What an edit left of a passage stands between ellipses.
