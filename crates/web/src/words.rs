@@ -444,6 +444,10 @@ mod tests {
         let causes =
             "unreachable timeout rate-limited status refused invalid-answer over-budget no-text";
         add("view-unread", causes.split(' ').collect());
+        add("view-unread", vec!["out-of-tokens", "truncated", "unconfirmed"]);
+        add("view-reader", vec!["recognized", "was-recognized", "not-recognized"]);
+        add("view-anonymity", vec!["recognized", "not-recognized", "unread"]);
+        add("view-color", vec!["replace", "high", "concealed"]);
         let concerns = "identifies-client trade-secret privileged-advice nonpublic-financial";
         add("view-concern", concerns.split(' ').collect());
         let reached = "no-address no-letter waiting not-delivered told unanswered acknowledged";
@@ -495,10 +499,10 @@ mod tests {
                 "entity",
                 "person organization term address domain email phone identifier birth-date secret",
             ),
-            ("entity", "place image area suggested facts staying"),
+            ("entity", "place image area passage suggested facts staying"),
             (
                 "entity-list",
-                "named passage person name script host handle number place phrase word",
+                "named unapplied passage person name script host handle number place phrase word column",
             ),
             ("anonymize-role", "other people products marks"),
             ("view-section", "header footer charts images details"),

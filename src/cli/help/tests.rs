@@ -21,6 +21,7 @@ const SUBCOMMANDS: [(&str, &[&str]); 15] = [
             "members",
             "forget",
             "retention",
+            "approval",
             "originals",
             "decisions",
             "sign-in",

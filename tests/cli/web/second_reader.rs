@@ -64,7 +64,7 @@ fn passages_become_suggestions_and_those_that_stay_reach_the_reviewer() {
     answer_all(&site);
     go_to(&site, "check");
     says(&site, "The second reader could still name your client");
-    says(&site, "stay in the copies without your decision: 2");
+    says(&site, "Undecided items in the copies: 2");
     let id = finish(&site);
     says(&site, "given to Lumen AI");
     assert!(scene.run("cara", &["custody", &id]).exits(DONE).stdout.contains("Lumen AI"));
@@ -137,7 +137,7 @@ fn a_program_that_requires_decisions_leads_to_each_and_a_kept_item_goes_once_it_
     browser.wait(keep_all);
     answer_all(&site);
     go_to(&site, "check");
-    says(&site, "Nobody has checked whether facts");
+    says(&site, "No one has checked whether facts");
     let id = finish(&site);
     let accepted = scene.run("rosa", &["review", &id, "--accept", "--yes"]).exits(DONE).json();
     let kept = accepted["decisions"].to_string();

@@ -270,7 +270,7 @@ fn next_submission(site: &Site, scene: &Scene) -> Signed {
     anonymize(site, "Zentrava");
     leave(site, "anonymize", "About this work");
     consent(site);
-    sign(site, [4, 12, 430])
+    sign(site, [4, 12, 450])
 }
 
 /// Signs a draft that a portal prepared from the files of the last submission, and returns to the portal.

@@ -142,9 +142,11 @@ async function reveal(party) {
   await showFile();
   if (kind !== "area" && (await viewer.reveal(isWanted, false))) return;
   const places = new Set(party.flatMap((row) => stored.prepared?.places?.get(row.value) ?? []).map(({ path }) => path[0]));
+  // A passage that a reviewer marked has no place, and is found in the copies.
+  const holders = new Set(stored.prepared?.files.filter(({ remains }) => remains?.values.some((id) => values.has(id))).map(({ original }) => original));
   const from = viewer.files.selectedIndex + 1;
   const next = [...files.slice(from), ...files.slice(0, from)].find((file) => {
-    return kind === "area" ? context === keyOf(file) : places.has(file.name) || place?.startsWith(`${file.name} |`) || (kind === "image" && context.startsWith(file.name));
+    return kind === "area" ? context === keyOf(file) : places.has(file.name) || holders.has(keyOf(file)) || place?.startsWith(`${file.name} |`) || (kind === "image" && context.startsWith(file.name));
   });
   if (next) viewer.files.selectedIndex = files.indexOf(next);
   await showFile();
