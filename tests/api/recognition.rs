@@ -113,10 +113,10 @@ async fn recognized_work_is_cleared_only_after_an_officer_approves_that_version(
     assert!(office.is_cleared(&work).await);
     assert_eq!(program.waiting().await, json!([]));
     let pack = office.scene.server.get(format!("/api/v1/submissions/{id}/pack?purpose=legal"));
-    assert!(
-        memchr::memmem::find(&pack.by(officer).send().await.status(200).body, b"approvals/")
-            .is_some()
-    );
+    let pack = pack.by(officer).send().await.status(200).body;
+    let start = memchr::memmem::find(&pack, b"approvals/").expect("the approval's record");
+    // As a `.cose` file, it would make released verifiers refuse the pack.
+    assert!(pack[start + "approvals/00000000".len()..].starts_with(b".hex"));
 
     let report = crate::api::reports::report(&office.scene.server, officer, id, "legal").await;
     assert!(report.contains("Approved by"), "{report}");

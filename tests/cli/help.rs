@@ -2,7 +2,8 @@
 
 use crate::cli::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 51] = [
+const COMMANDS: [&str; 52] = [
+    "approve",
     "organization",
     "reread",
     "approval",

@@ -25,9 +25,6 @@ use crate::{
 /// The directory of an audit pack that holds the records about its submission.
 pub const PACK_DIRECTORY: &str = "records/";
 
-/// That of the approvals. Earlier verifiers refuse a pack that has an unknown kind of record in the other one.
-pub const APPROVALS_DIRECTORY: &str = "approvals/";
-
 const SCHEMA: u32 = 1;
 
 /// The subject of the records about a submission: a version 8 UUID, which no submission can have.
@@ -276,11 +273,6 @@ impl TypedRecord {
             Content::Approval(approval) => Some(approval),
             _ => None,
         }
-    }
-
-    /// Where an audit pack has it.
-    pub const fn pack_directory(&self) -> &'static str {
-        if self.approval().is_some() { APPROVALS_DIRECTORY } else { PACK_DIRECTORY }
     }
 
     pub const fn access_change(&self) -> Option<&AccessChange> {

@@ -17,7 +17,7 @@ use attestry_proof::pack::{
 };
 use attestry_proof::payload::Payload;
 use attestry_proof::payload::fields::{Digest, SubmissionId};
-use attestry_proof::record::{APPROVALS_DIRECTORY, PACK_DIRECTORY, TypedRecord};
+use attestry_proof::record::{PACK_DIRECTORY, TypedRecord};
 use attestry_proof::size::TreeSize;
 use attestry_timestamp::Certificate;
 use serde::Serialize;
@@ -320,7 +320,7 @@ impl GivenPack {
             }
         }
         for PackFile { path, .. } in &self.found {
-            let Some(name) = record_name(path) else { continue };
+            let Some(name) = path.strip_prefix(PACK_DIRECTORY) else { continue };
             let at = name.strip_suffix(".cose").and_then(|digits| digits.parse().ok());
             let verdict = verdicts.get(format!("{}/{path}", self.name).as_str());
             if !verdict.zip(at).is_some_and(|(verdict, at)| is_here(verdict, at, index)) {
@@ -460,14 +460,9 @@ impl PackReport {
     }
 }
 
-/// The name of a file in one of the directories of records.
-fn record_name(path: &str) -> Option<&str> {
-    path.strip_prefix(PACK_DIRECTORY).or_else(|| path.strip_prefix(APPROVALS_DIRECTORY))
-}
-
 /// The record in a file of a pack, if it has one.
 fn typed_record(path: &str, bytes: &[u8]) -> Option<(u64, SignedStatement, TypedRecord)> {
-    let at = record_name(path)?.strip_suffix(".cose")?.parse().ok()?;
+    let at = path.strip_prefix(PACK_DIRECTORY)?.strip_suffix(".cose")?.parse().ok()?;
     let (statement, attachments) = SignedStatement::parse(bytes).ok()?;
     let record = TypedRecord::read(&attachments.payload?, statement.header())?;
     Some((at, statement, record))

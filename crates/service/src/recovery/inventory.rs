@@ -92,7 +92,8 @@ pub static KINDS: &[Kind] = &[
         fate: Fate::Lost,
         name: "Submissions and amendments, with their files and attestations",
         tables: "submissions manifests files file_notes",
-        entries: "manifest own-work nda-check redaction-check task-authority effort end-client second-reading",
+        entries: "manifest own-work nda-check redaction-check task-authority effort end-client second-reading \
+            approval",
     },
     Kind {
         fate: Fate::Lost,

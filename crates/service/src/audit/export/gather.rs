@@ -279,7 +279,7 @@ impl AuditService {
                     &payload,
                     SignedStatement::parse_entry(&entry.entry)?.header(),
                 );
-                let directory = record.as_ref().map_or(PACK_DIRECTORY, TypedRecord::pack_directory);
+                let is_approval = record.as_ref().is_some_and(|it| it.approval().is_some());
                 // A contractor gets the records of their own consent and answers.
                 if !request.reader.is_shown_all()
                     && record
@@ -289,7 +289,14 @@ impl AuditService {
                 }
                 let statement =
                     self.releases.transparent_entry(&entry, snapshot, Some(payload), true).await?;
-                records.push((format!("{directory}{:08}.cose", entry.index.0), statement));
+                // Released verifiers refuse a record of a kind that they do not know, in any folder, but ignore text.
+                records.push(match is_approval {
+                    true => (
+                        format!("approvals/{:08}.hex", entry.index.0),
+                        hex::encode(statement).into_bytes(),
+                    ),
+                    false => (format!("{PACK_DIRECTORY}{:08}.cose", entry.index.0), statement),
+                });
             }
         }
         let is_production = is_production && dossier.index.natives;
