@@ -163,7 +163,7 @@ enum Command {
     Reread(reread::Arguments),
     /// List or waive the flags that block clearance.
     Waive(flags::Arguments),
-    /// Approve work that the second reader recognized or did not read.
+    /// Approve recognized or unread work for clearance.
     Approve(recognition::Arguments),
     /// Manage bans on files that were erased in a takedown.
     #[command(subcommand)]
