@@ -54,6 +54,11 @@ pub(crate) fn shown_part(text: &str) -> &str {
     text.rsplit_once(OTHER_TEXT).map_or(text, |(shown, _)| shown)
 }
 
+/// The names of the files and sheets in a received text.
+pub(crate) fn names(text: &str) -> impl Iterator<Item = &str> {
+    shown_part(text).lines().filter_map(|line| line.strip_prefix(OPEN)?.strip_suffix(CLOSE))
+}
+
 /// Whether the line at an offset of a received text is the name of a file or a sheet.
 pub(crate) fn is_in_name(text: &str, at: usize) -> bool {
     const NAME_BYTES_MAX: usize = 1024;

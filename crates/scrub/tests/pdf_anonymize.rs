@@ -234,3 +234,38 @@ fn ordinary_pages_raise_no_alarm() {
         assert!(report.findings.iter().all(|it| !it.rule.starts_with("hidden.")), "{content}");
     }
 }
+
+#[test]
+fn a_long_stand_in_uses_all_lines_of_its_value_and_is_reported_if_it_does_not_fit() {
+    let original =
+        pdf("BT /F 9 Tf 11 TL 10 50 Td (Ask Odalys) Tj (Brennecke now) ' ET", "", "", &[]);
+    for (with, fits) in [
+        ("the head of our office", true),
+        ("the one who has led our largest office for many years", false),
+    ] {
+        let copied = anonymized("a.pdf", &original, &[&format!("Odalys Brennecke={with}")]);
+        let copy = copied.bytes.expect("a copy");
+        assert_eq!(words(&copy), format!("Ask {with} now"));
+        assert!(text(&copy).starts_with("Ask the"), "{}", text(&copy));
+        assert_eq!(copied.notes.iter().all(|it| it.code != "stand-in-too-long"), fits, "{with}");
+    }
+}
+
+#[test]
+fn text_that_a_scanner_stored_among_the_resources_is_removed() {
+    let original = pdf(
+        "BT /F 9 Tf 10 50 Td (By Quillmere now) Tj ET",
+        "",
+        "",
+        &[stream("", "By Quillmere, in private")],
+    );
+    let mut doc = Document::load_mem(&original).expect("a document");
+    let resources =
+        doc.get_dictionary_mut((3, 0)).and_then(|page| page.get_mut(b"Resources")?.as_dict_mut());
+    resources.expect("resources").set("Subtype", lopdf::Object::Reference((5, 0)));
+    let mut original = Vec::new();
+    doc.save_to(&mut original).expect("a file");
+    assert_eq!(words(&copy_of(&original)), "By Larkfield now");
+    let copy = cleaned("a.pdf", &original, Hidden::default()).bytes.expect("a copy");
+    assert!(!String::from_utf8_lossy(&copy).contains("in private"));
+}

@@ -99,3 +99,43 @@ fn uncompressed_white_images_are_not_mistaken_for_text() {
     assert_eq!(Kind::of(bitmap.get_ref()), Kind::Bmp);
     assert_eq!(Kind::of(&[b"II*\0\x34\x5c\x0c\0".as_slice(), white.as_raw()].concat()), Kind::Tiff);
 }
+
+/// Reads the name in each half of an image whose middle is dark gray, but not black.
+#[derive(Debug)]
+struct NeedsContrast;
+
+impl Ocr for NeedsContrast {
+    fn name_and_version(&self) -> String {
+        "halves".to_owned()
+    }
+
+    fn lines(&self, image: &Gray) -> Result<Vec<Line>, OcrError> {
+        Ok(self.lines_with_words(image)?.into_iter().map(|it| it.line).collect())
+    }
+
+    fn lines_with_words(&self, image: &Gray) -> Result<Vec<LineWithWords>, OcrError> {
+        let half = image.width / 2;
+        let middle = |at: u32| {
+            image.pixels[(image.height / 2 * image.width + at * half + half / 2) as usize]
+        };
+        let read = |at: u32| {
+            let place = [at * half + half / 4, image.height / 4, half / 2, image.height / 2];
+            LineWithWords {
+                line: Line { text: "Quillmere".to_owned(), place, confidence: 90 },
+                words: vec![place],
+            }
+        };
+        Ok((0..2).filter(|at| (1..128).contains(&middle(*at))).map(read).collect())
+    }
+}
+
+#[test]
+fn an_image_that_shows_a_value_is_also_read_for_faint_text() {
+    let mut file = Cursor::new(Vec::new());
+    let original = GrayImage::from_fn(120, 40, |x, _| Luma([if x < 60 { 60 } else { 160 }]));
+    original.write_to(&mut file, ImageFormat::Png).expect("a file");
+    let reading = scanner().with_ocr(Arc::new(NeedsContrast));
+    let copy = anonymized_with(&reading, "a.png", file.get_ref(), &PLAN).bytes.expect("a copy");
+    let copy = image::load_from_memory(&copy).expect("an image").into_luma8();
+    assert_eq!([30, 90, 118].map(|x| copy.get_pixel(x, 20)[0]), [0, 0, 160]);
+}

@@ -204,6 +204,12 @@ pub fn for_reading(picture: &GrayImage) -> Gray {
     }
 }
 
+/// The picture with darker grays. Engines take light gray text, such as an inactive window's title, for background.
+pub fn darkened(picture: &Gray) -> Gray {
+    let darker = |gray: &u8| (u16::from(*gray) * u16::from(*gray) / 255) as u8;
+    Gray { pixels: picture.pixels.iter().map(darker).collect(), ..*picture }
+}
+
 /// Whether nothing can be written in the picture: it is an icon, or has one colour.
 pub fn is_blank(picture: &GrayImage) -> bool {
     const ICON_MAX: u32 = 24;

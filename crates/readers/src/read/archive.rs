@@ -19,6 +19,23 @@ pub(super) fn check_name(scan: &mut Scan<'_>, site: &Site, name: &str) {
     }
 }
 
+/// Scans the name of each folder of an archive that the next entry does not repeat, as that of an empty folder.
+#[derive(Default)]
+pub(super) struct Folders(Option<Site>);
+
+impl Folders {
+    pub(super) fn entry(&mut self, scan: &mut Scan<'_>, entry: &Site, is_folder: bool) {
+        if let Some(last) = self.0.take().filter(|it| !entry.name().starts_with(it.name())) {
+            scan.file_name(&last);
+        }
+        self.0 = is_folder.then(|| entry.clone());
+    }
+
+    pub(super) fn end(self, scan: &mut Scan<'_>) {
+        self.0.iter().for_each(|last| scan.file_name(last));
+    }
+}
+
 /// A source that counts what is read of it.
 pub(super) struct Counted<'r> {
     source: &'r mut dyn Read,

@@ -2,7 +2,7 @@
 
 use std::io::{Cursor, Read};
 
-use super::archive::{Counted, check_name};
+use super::archive::{Counted, Folders, check_name};
 use super::git::Gathered;
 use crate::block::{Block, Place};
 use crate::finding::Channel;
@@ -46,6 +46,7 @@ fn entries_of(
         return scan.refuse(site, None, Kind::Tar, Reason::Broken);
     };
     let mut owners = std::collections::BTreeSet::new();
+    let mut folders = Folders::default();
     for entry in entries {
         let Ok(mut entry) = entry else {
             // What follows a broken header cannot be found again.
@@ -61,6 +62,7 @@ fn entries_of(
             owners.insert(String::from_utf8_lossy(owner).into_owned());
         }
         let kind = header.entry_type();
+        folders.entry(scan, &inner, kind.is_dir());
         if kind.is_dir() {
             continue;
         }
@@ -93,6 +95,7 @@ fn entries_of(
             }
         }
     }
+    folders.end(scan);
     note_owners(scan, site, &owners);
 }
 

@@ -5,7 +5,7 @@ use std::io::{Cursor, Read as _};
 
 use ::zip::result::ZipError;
 
-use super::archive::check_name;
+use super::archive::{Folders, check_name};
 use super::git::Gathered;
 use super::odf;
 use super::ooxml;
@@ -48,10 +48,12 @@ pub(super) fn read_from(scan: &mut Scan<'_>, site: &Site, source: &mut dyn Sourc
 
 fn entries(scan: &mut Scan<'_>, site: &Site, archive: &mut Archive<'_>) {
     let mut repositories = Gathered::among(archive.file_names().flatten());
+    let mut folders = Folders::default();
     for at in 0..archive.len() {
         let name = name_of(archive, at);
         let inner = site.inner(&name);
         check_name(scan, &inner, &name);
+        folders.entry(scan, &inner, name.ends_with(['/', '\\']));
         let outcome = match archive.by_index(at) {
             Ok(entry) if entry.is_dir() => Ok(()),
             Ok(entry) if entry.is_symlink() => {
@@ -81,6 +83,7 @@ fn entries(scan: &mut Scan<'_>, site: &Site, archive: &mut Archive<'_>) {
             break;
         }
     }
+    folders.end(scan);
     repositories.read(scan, site);
 }
 

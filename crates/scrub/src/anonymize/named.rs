@@ -1,7 +1,7 @@
 //! A plain search for the parties that the contractor has named. It has none of the matcher's guards, so it can check the
 //! matcher's result.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -438,14 +438,22 @@ impl NameCheck {
 
     /// Searches one copy.
     pub fn add(&mut self, name: &str, copy: &Transcript) {
-        self.names.search_file(name, copy, |text, Named { range, .. }| {
+        let mut note = |text: &str, range: Range<usize>| {
             let value = text[range.clone()].split_whitespace().collect::<Vec<_>>().join(" ");
             let row = self.found.entry(value).or_insert_with_key(|value| Row {
                 context: Around::of(text, range).context(),
                 ..Row::new(EntityKind::Term, value.as_str()).listed_in(Group::Named)
             });
             row.count += 1;
-        });
+        };
+        self.names.search_file(name, copy, |text, named| note(text, named.range));
+        let parties = BTreeSet::from_iter(self.names.keys.iter().map(|key| key.party.as_str()));
+        let parties = Vec::from_iter(parties.into_iter().take(WITH_VARIANTS_MAX));
+        for name in received::names(&copy.body) {
+            let is_new = |it: &Range<usize>| self.names.search(&name[it.clone()]).is_empty();
+            let found = super::variants::abbreviations_in(name, &parties);
+            found.into_iter().filter(is_new).for_each(|range| note(name, range));
+        }
     }
 
     /// Adds a suggestion for each form that was found, unless the contractor has decided to keep it.

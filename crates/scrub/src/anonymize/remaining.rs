@@ -58,7 +58,7 @@ pub(super) fn list(seen: &Seen, vocabulary: Vocabulary<'_>, going: &Replacer) ->
     for ((group, token), usage) in tokens {
         lister.token(*group, token, *usage);
     }
-    for domain in seen.sites.keys() {
+    for domain in seen.sites.iter() {
         let label = vocabulary::registered(domain).1;
         if !vocabulary::is_public(label) && !vocabulary::is_mail_provider(domain) {
             lister.add(Group::Host, EntityKind::Domain, domain, 1);

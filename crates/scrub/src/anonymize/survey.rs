@@ -1,7 +1,7 @@
 //! Makes a plan for a set of files.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::io::Read as _;
 use std::sync::Arc;
 
@@ -44,6 +44,8 @@ pub struct Survey {
     /// The names on the deny list that occur in no form.
     pub not_found: Vec<String>,
     pub(crate) places: Places,
+    /// The words of stand-ins that the files already have.
+    pub(crate) present: BTreeSet<String>,
 }
 
 /// Where each value occurs: its first place in each file, channel, sheet, slide and page.
@@ -51,6 +53,9 @@ type Places = HashMap<String, Vec<Location>>;
 
 /// Most places that are noted for one value.
 const PLACES_MAX: usize = 6;
+
+/// Most suggestions that get a stand-in in advance.
+const PROPOSALS_MAX: usize = 1_000;
 
 /// So many suggestions of one column are listed as one.
 const COLUMN_FROM: usize = 8;
@@ -186,12 +191,39 @@ impl Scanner {
         let has_other_stand_ins = seen.stand_ins.iter().any(|word| {
             !rows[..known].iter().any(|row| folded(&row.stand_in).contains(&folded(word)))
         });
-        StandIns::new(&mut rows, vocabulary, &(&seen.stand_ins | &seen.taken))
+        let present = &seen.stand_ins | &seen.taken;
+        StandIns::new(&mut rows, vocabulary, &present)
             .fill(&mut rows, |text| going.first_in(text).is_some());
         let illustrated = if seen.illustrated.is_empty() { Vec::new() } else { files() };
         let thumbnails = self.plan_pictures(&mut rows, going, illustrated, &seen.illustrated);
         let (plan, languages) = (Plan { rows }, seen.other_languages());
-        Ok(Survey { plan, thumbnails, has_other_stand_ins, languages, unlisted, not_found, places })
+        Ok(Survey {
+            plan,
+            thumbnails,
+            has_other_stand_ins,
+            languages,
+            unlisted,
+            not_found,
+            places,
+            present,
+        })
+    }
+
+    /// For each row, the stand-in that it would get if it is a suggestion and were accepted. A page can then show the decision
+    /// before the copies are made again.
+    pub(crate) fn proposals(
+        &self,
+        plan: &Plan,
+        present: &BTreeSet<String>,
+    ) -> Result<Vec<String>, PlanError> {
+        let (mut rows, going) = (plan.rows.clone(), self.going(plan.rows.iter())?);
+        let open = rows.iter_mut().filter(|row| row.is_open() && row.count > 0);
+        open.take(PROPOSALS_MAX).for_each(|row| row.action = Action::Replace);
+        StandIns::new(&mut rows, Vocabulary(self.rules.detector.lexicon()), present)
+            .fill(&mut rows, |text| going.first_in(text).is_some());
+        let proposal =
+            |(row, given): (Row, &Row)| if given.is_open() { row.stand_in } else { String::new() };
+        Ok(rows.into_iter().zip(&plan.rows).map(proposal).collect())
     }
 
     pub(super) fn load(&self, file: File<'_>) -> Option<(String, Vec<u8>)> {

@@ -1,6 +1,6 @@
 //! How people shorten and misspell a name.
 
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 
 use super::vocabulary::Vocabulary;
 use crate::detect::legal_forms::without_legal_form;
@@ -10,6 +10,31 @@ use crate::{english, frequency};
 const CLIPPED_LETTERS: RangeInclusive<usize> = 3..=6;
 /// Letters of a word that is still recognizable with a typing error.
 const MISSPELLED_LETTERS: RangeInclusive<usize> = 6..=20;
+
+/// Letters of an abbreviation.
+const ABBREVIATED_LETTERS: RangeInclusive<usize> = 3..=5;
+
+/// The runs of capitals in a file's name that may abbreviate one of the parties, as `JNJ` and `MSFT` do: they begin as its name
+/// does, and it has their letters in that order. An `N` may stand for `and`.
+pub(super) fn abbreviations_in(file: &str, parties: &[&str]) -> Vec<Range<usize>> {
+    let stem = file.rsplit_once('.').map_or(file, |(stem, _)| stem);
+    let is_short_for = |word: &str, party: &&str| {
+        let party = party.strip_prefix("The ").unwrap_or(party).to_uppercase().replace('&', "N");
+        let mut letters = party.chars();
+        party.starts_with(&word[..1]) && word.chars().all(|c| letters.any(|it| it == c))
+    };
+    let is_abbreviation = |word: &&str| {
+        ABBREVIATED_LETTERS.contains(&word.len())
+            && word.bytes().all(|it| it.is_ascii_uppercase())
+            && !english::is_word(word)
+            && parties.iter().any(|party| is_short_for(word, party))
+    };
+    let range = |word: &str| {
+        let start = word.as_ptr().addr() - file.as_ptr().addr();
+        start..start + word.len()
+    };
+    stem.split(|c: char| !c.is_alphabetic()).filter(is_abbreviation).map(range).collect()
+}
 
 /// `head` before each beginning of `word`.
 fn clipped(head: &str, word: &str) -> Vec<String> {

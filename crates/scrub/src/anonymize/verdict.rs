@@ -72,12 +72,10 @@ pub(super) struct Judge<'s> {
     pub(super) vocabulary: Vocabulary<'s>,
     terms: Vec<(&'s str, Option<Role>)>,
     listed: HashSet<String>,
-    /// Folded names of files, folders and packages, and the words of documents' names.
+    /// Folded names of files, folders and packages.
     own: HashSet<String>,
-    titles: HashSet<String>,
-    /// The first labels of domains that have mailboxes, and of those whose home page is linked.
+    /// The first labels of domains that have mailboxes.
     mail_domains: HashSet<String>,
-    home_pages: HashSet<String>,
     /// Whether the model found several people by their given names alone.
     uses_given_names: bool,
     /// Whether many people go by an initial and a surname, as in a list of references.
@@ -98,22 +96,12 @@ impl<'s> Judge<'s> {
             .filter(|(kind, _)| *kind == EntityKind::Domain)
             .map(|(_, it)| label(it))
             .collect();
-        let home_pages =
-            seen.sites.iter().filter(|(_, is_home)| **is_home).map(|(it, _)| label(it)).collect();
         let parts =
             files.iter().flat_map(|path| path.split('/')).filter_map(|name| name.split('.').next());
         let packages = seen
             .packages
             .iter()
             .flat_map(|name| [name.as_str(), name.rsplit('/').next().unwrap_or(name)]);
-        let documents = files.iter().filter(|path| {
-            crate::kind::Kind::promised_by(path).is_some_and(|kind| !crate::read::is_plain(kind))
-        });
-        let titles = documents
-            .filter_map(|path| path.rsplit('/').next())
-            .flat_map(split)
-            .map(folded)
-            .collect();
         let is_given_alone = |(name, mention): &(&String, &Mention)| {
             mention.has(sign::MODEL)
                 && mention.label() == Label::Person
@@ -126,9 +114,7 @@ impl<'s> Judge<'s> {
             listed: terms.iter().map(|(term, _)| folded(term)).collect(),
             terms,
             own: parts.chain(packages).map(folded).collect(),
-            titles,
             mail_domains,
-            home_pages,
             cites: seen
                 .names
                 .iter()
@@ -182,15 +168,6 @@ impl<'s> Judge<'s> {
                     .or_default()
                     .add(Mention::of(Label::Person, sign::DECLARED));
             }
-        }
-        // A document that is named after a rare word, and repeats it, is about that.
-        for (word, _) in self
-            .seen
-            .rare
-            .iter()
-            .filter(|(word, count)| **count > 2 && self.titles.contains(&folded(word)))
-        {
-            names.entry(word.clone()).or_default().add(Mention::of(Label::Organization, sign::CUE));
         }
         for name in self.domain_names() {
             names.entry(name).or_default().add(Mention::of(Label::Organization, sign::DECLARED));
@@ -379,6 +356,7 @@ impl<'s> Judge<'s> {
             [word] if vocabulary.is_given_name(word) => {
                 mention.has(sign::CUE) && !vocabulary::is_role(word)
                     || mention.has(sign::MODEL)
+                        && self.uses_given_names
                         && !vocabulary.is_common(word)
                         && !vocabulary.is_only_a_place(word)
             }
@@ -390,7 +368,11 @@ impl<'s> Judge<'s> {
             }
             [first, .., last] => {
                 let is_given = vocabulary.is_given_name(first) && !vocabulary::is_calendar(first);
+                // `TFLs` is the plural of an abbreviation.
+                let is_plural =
+                    |word: &&str| word.len() > 2 && word.strip_suffix('s').is_some_and(is_upper);
                 let has_shape = words.iter().all(fits)
+                    && !words.iter().any(is_plural)
                     && !words
                         .iter()
                         .any(|word| vocabulary::is_public(word) && !vocabulary.is_given_name(word));
@@ -407,7 +389,10 @@ impl<'s> Judge<'s> {
                                 && *last == vocabulary::capitalized(last))
                         || is_initial(first) && vocabulary.is_surname(last)
                         || is_model && !english::is_word(first) && !is_upper(first))
-                    || is_given && is_model && !words.iter().any(is_plain) && words.len() == 2
+                    || is_given
+                        && is_model
+                        && !words.iter().any(|it| is_plain(it) || is_plural(it))
+                        && words.len() == 2
             }
         };
         match words.iter().any(is_clear) {
@@ -461,9 +446,6 @@ impl<'s> Judge<'s> {
             .filter_map(|it| it.chars().next())
             .filter(|c| c.is_uppercase())
             .collect();
-        // A repository links to the tools that it works with.
-        let has_home_page = self.seen.imports.is_empty()
-            && [&short, name].iter().any(|it| self.home_pages.contains(&folded(it)));
         let is_strong = mention.has(sign::LEGAL_FORM)
             || self.is_mail_domain(name)
             || initials.len() > 2 && self.mail_domains.contains(&folded(&initials))
@@ -475,8 +457,7 @@ impl<'s> Judge<'s> {
                     || is_model
                         && !is_generic(&short)
                         && !has(&["associates", "group", "partners"]))
-            || !is_authority && mention.has(sign::CUE) && is_proper && words.len() <= 4
-            || !is_authority && is_model && is_proper && has_home_page;
+            || !is_authority && mention.has(sign::CUE) && is_proper && words.len() <= 4;
         match () {
             () if is_strong => Verdict::Party,
             () if is_authority && !has_rare_word => Verdict::Stays(Reason::Public),

@@ -49,6 +49,8 @@ pub struct Anonymized {
     rows: Vec<Row>,
     /// For each row.
     groups: Vec<Option<Group>>,
+    /// For each row, if the plan was extended for the view: the stand-in of a suggestion, should it be accepted.
+    proposals: Vec<String>,
     /// Items for which the plan had no room.
     unlisted: usize,
     /// The listed names that occur in no form.
@@ -163,6 +165,7 @@ impl Request<'_> {
             mut places,
             unlisted,
             not_found,
+            present,
             ..
         } = match self.head.only {
             Some(Stage::Copies) => Survey { plan: given, ..Survey::default() },
@@ -189,7 +192,9 @@ impl Request<'_> {
         check.add(done.title.as_deref().unwrap_or_default(), &Transcript::default());
         check.finish(&mut plan);
         self.scan(&mut done, &Scanner { recognizer: None, ..with_engines() }, &plan);
+        let proposes = self.head.for_view && self.head.only != Some(Stage::Copies);
         Ok(Anonymized {
+            proposals: if proposes { naming.proposals(&plan, &present)? } else { Vec::new() },
             places: plan
                 .rows
                 .iter()

@@ -22,7 +22,7 @@ use crate::{DenyList, File, Plan, Scanner};
 
 /// A service uses only a module that has the same. Raise the first number when a request or a response changes. The version
 /// stays as it is, so that an upgrade alone does not make the service refuse its installed module.
-pub const INTERFACE: &str = "attestry-browser-module/5 (0.1.0)";
+pub const INTERFACE: &str = "attestry-browser-module/6 (0.1.0)";
 
 /// Most bytes of a request's first line, which holds the plan.
 pub const HEAD_BYTES_MAX: usize = 16 << 20;

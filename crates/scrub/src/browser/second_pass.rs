@@ -12,10 +12,13 @@ use sha2::{Digest as _, Sha256};
 use super::Request;
 use crate::Scanner;
 use crate::ocr::{Gray, Line, LineWithWords, Ocr, OcrError};
+use crate::picture::pixels;
 use crate::recognize::{Label, Name, Recognizer, RecognizerError};
 
 /// Most words that are recorded. Images beyond them count as not read.
 const WORDS_MAX: usize = 200_000;
+/// In place of the confidence of a line that was read for faint text. It serves only to find planned values.
+const FAINT: u8 = u8::MAX;
 const LABELS: [Label; 3] = [Label::Person, Label::Organization, Label::Place];
 
 /// A line's text, place, confidence and the places of its words.
@@ -43,7 +46,10 @@ impl Request<'_> {
     #[must_use]
     pub fn second_pass(&self, scanner: &Scanner) -> SecondPass {
         let recorder = scanner.ocr.clone().map(|engine| {
-            Arc::new(Recorder { engine, readings: Mutex::default(), words: AtomicUsize::new(0) })
+            // Only the first round finds names, and only the later ones have images with bars.
+            let (readings, words, has_bars) =
+                (Mutex::default(), AtomicUsize::new(0), !self.head.finds_names);
+            Arc::new(Recorder { engine, readings, words, has_bars })
         });
         let model = scanner
             .recognizer
@@ -71,7 +77,12 @@ impl SecondPass {
     /// The lines of all images. An image that was read again adds only those that changed.
     pub(super) fn text(&self) -> String {
         let mut seen = BTreeSet::new();
-        let lines = self.readings.values().flatten().map(|(text, ..)| text.as_str());
+        let lines = self
+            .readings
+            .values()
+            .flatten()
+            .filter(|it| it.2 != FAINT)
+            .map(|(text, ..)| text.as_str());
         Vec::from_iter(lines.filter(|line| seen.insert(*line))).join("\n")
     }
 
@@ -98,6 +109,24 @@ struct Recorder {
     engine: Arc<dyn Ocr>,
     readings: Mutex<BTreeMap<String, Vec<Reading>>>,
     words: AtomicUsize,
+    /// Whether the device will ask for faint text too.
+    has_bars: bool,
+}
+
+impl Recorder {
+    fn record(&self, image: &Gray, is_faint: bool) -> Result<Vec<LineWithWords>, OcrError> {
+        if self.words.load(Relaxed) > WORDS_MAX {
+            return Err(OcrError::TooSlow);
+        }
+        let lines = self.engine.lines_with_words(image)?;
+        self.words.fetch_add(lines.iter().map(|it| 1 + it.words.len()).sum(), Relaxed);
+        let reading = |LineWithWords { line, words }| {
+            (line.text, line.place, if is_faint { FAINT } else { line.confidence }, words)
+        };
+        let (key, readings) = (digest(image), lines.iter().cloned().map(reading).collect());
+        self.readings.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_insert(readings);
+        Ok(lines)
+    }
 }
 
 impl Ocr for Recorder {
@@ -106,15 +135,11 @@ impl Ocr for Recorder {
     }
 
     fn lines(&self, image: &Gray) -> Result<Vec<Line>, OcrError> {
-        if self.words.load(Relaxed) > WORDS_MAX {
-            return Err(OcrError::TooSlow);
+        let lines = self.record(image, false)?;
+        if self.has_bars {
+            // The image counts as read without this.
+            let _ = self.record(&pixels::darkened(image), true);
         }
-        let lines = self.engine.lines_with_words(image)?;
-        self.words.fetch_add(lines.iter().map(|it| 1 + it.words.len()).sum(), Relaxed);
-        let reading =
-            |LineWithWords { line, words }| (line.text, line.place, line.confidence, words);
-        let (key, readings) = (digest(image), lines.iter().cloned().map(reading).collect());
-        self.readings.lock().unwrap_or_else(PoisonError::into_inner).insert(key, readings);
         Ok(lines.into_iter().map(|it| it.line).collect())
     }
 }

@@ -40,6 +40,8 @@ pub(crate) struct Job {
     pub(crate) replaced: BTreeMap<usize, u64>,
     /// The texts that replaced them.
     pub(crate) inserted: BTreeSet<String>,
+    /// Those that the PDF file which is being copied has too little room for.
+    pub(crate) squeezed: BTreeSet<String>,
 }
 
 impl Job {
@@ -59,6 +61,7 @@ impl Job {
             notes: Vec::new(),
             replaced: BTreeMap::new(),
             inserted: BTreeSet::new(),
+            squeezed: BTreeSet::new(),
         }
     }
 

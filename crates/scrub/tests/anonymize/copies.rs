@@ -64,6 +64,8 @@ fn a_listed_name_that_stays_in_a_file_name_or_is_clipped_is_reported() {
             "Hollow Oregon keeps its stack in the cluster `hollowo-staging`.",
             "hollowo",
         ),
+        ("Jarrow & Jessop", "2025_JNJ_PLAN.txt", "Jarrow & Jessop had a good year.", "jnj"),
+        ("Microtherm Ltd", "MCTM model.txt", "Microtherm Ltd had a good year.", "mctm"),
     ] {
         let scanner = listing(term);
         let (mut plan, copied) = anonymize(&scanner, name, content.as_bytes());
@@ -216,4 +218,50 @@ fn a_page_whose_content_cannot_be_parsed_has_no_copy() {
         "{:?}",
         copied.notes
     );
+}
+
+#[test]
+fn a_name_without_declared_evidence_is_only_suggested() {
+    let script = "#!/bin/sh\n# Install Rosetta on a new laptop, so that the older tools still work there.\nupdate --install-rosetta\n";
+    let notes = "The office subscribes to Deskpass, which has desks in most cities. See https://www.deskpass.com/ for more.\n";
+    let about = "Plinthora is the format in which we file. Each Plinthora has five modules, and a Plinthora is signed.\n";
+    let table = "The team will produce the Ada TFLs for the study, and review them with the statistician.\n";
+    let link = "We search with https://github.com/junegorv/fzq and save the result as univar-remove@1-r.txt in the folder.\n";
+    for (name, content, label, guess) in [
+        ("mac", script, Label::Person, None),
+        ("a.md", script.split_once('\n').unwrap().1, Label::Person, Some("Rosetta")),
+        ("a.txt", notes, Label::Organization, Some("Deskpass")),
+        ("Plinthora.rtf.txt", about, Label::Organization, Some("Plinthora")),
+        ("a.txt", table, Label::Person, None),
+        ("a.txt", link, Label::Person, Some("junegorv")),
+    ] {
+        let scanner = listing(CLIENT).with_recognizer(Arc::new(Credulous(label)));
+        let mut plan = scanner.plan(vec![File::of(name, content.as_bytes())]);
+        let copied = super::passages::copy_and_check(&scanner, &mut plan, name, content.as_bytes());
+        assert_eq!(text(&copied), content);
+        assert!(
+            guess.is_none_or(|guess| listed(&plan).iter().any(|it| it.contains(guess))),
+            "{plan:#?}"
+        );
+    }
+}
+
+#[test]
+fn the_name_of_an_empty_folder_is_read_and_anonymized() {
+    let folder = "Brinewell buys Zorvanta/";
+    let mut zip = zip::ZipWriter::new(std::io::Cursor::new(Vec::new()));
+    zip.add_directory(folder, zip::write::SimpleFileOptions::default()).unwrap();
+    let (mut tar, mut header) = (tar::Builder::new(Vec::new()), tar::Header::new_gnu());
+    header.set_entry_type(tar::EntryType::Directory);
+    header.set_size(0);
+    tar.append_data(&mut header, folder, &b""[..]).unwrap();
+    for (name, bytes) in
+        [("a.zip", zip.finish().unwrap().into_inner()), ("a.tar", tar.into_inner().unwrap())]
+    {
+        let scanner = listing(CLIENT);
+        let (plan, copied) = anonymize(&scanner, name, &bytes);
+        let read = received(&scanner, &copied);
+        assert!(read.contains("buys Zorvanta") && !read.contains("Brinewell"), "{read}");
+        assert_eq!(listed(&plan), ["Zorvanta"]);
+    }
 }

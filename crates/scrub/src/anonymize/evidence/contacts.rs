@@ -133,7 +133,7 @@ static LINK: LazyLock<Regex> = LazyLock::new(|| {
     let other = "À-ÖØ-öø-ɏΆΈ-ӿḀ-ỿ";
     let inner = format!("[A-Za-z0-9{other}-]");
     let labels = format!(r"(?:\b[A-Za-z0-9-]|[{other}]){inner}*\.(?:{inner}+\.)*");
-    let top = r"(?:xn--[a-z0-9]+|[a-z]{2,12}|(?P<upper>[A-Z]{2,12}))\b|[α-ωа-я]{2,6}";
+    let top = r"(?:xn--[a-z0-9]+|[a-z]{2,12}|[A-Z]{2,12})\b|[α-ωа-я]{2,6}";
     pattern(&format!(
         r"(?P<scheme>https?://)?(?P<host>{labels}(?:{top}))(?P<path>/[A-Za-z0-9_./%~@=?&#+-]*)?"
     ))
@@ -389,9 +389,7 @@ impl Reading<'_> {
                 );
                 at += segment.len() + 1;
             }
-            // `ASP.NET` is no home page.
-            let is_home = segments.is_empty() && (is_certain || link.name("upper").is_none());
-            *self.seen.sites.entry(domain.to_owned()).or_default() |= is_home;
+            self.seen.sites.insert(domain.to_owned());
             // In a letterhead or a signature, a home page stands beside an e-mail address.
             let whole = link.get_match().range();
             let near =

@@ -119,8 +119,8 @@ pub(super) struct Seen {
     pub(super) values: BTreeMap<(EntityKind, String), bool>,
     /// Values, each with the names that precede it, and the least distance.
     pub(super) owners: BTreeMap<String, BTreeMap<String, usize>>,
-    /// Domains of links, and whether one leads to the home page.
-    pub(super) sites: BTreeMap<String, bool>,
+    /// Domains of links.
+    pub(super) sites: BTreeSet<String>,
     /// Accounts on code hosts, each with a repository.
     pub(super) accounts: BTreeSet<(String, String)>,
     /// Those of them that source code refers to.
@@ -193,9 +193,7 @@ impl Seen {
                 *least = distance.min(*least);
             }
         }
-        for (site, is_home) in other.sites {
-            *self.sites.entry(site).or_default() |= is_home;
-        }
+        self.sites.extend(other.sites);
         if self.rare.len() > WORDS_MAX {
             other.rare.retain(|word, _| self.rare.contains_key(word));
         }
@@ -413,7 +411,7 @@ impl Scanner {
     pub(crate) fn observe(&self, file: &str, text: &str, hits: &[Hit], columns: Columns) {
         let Some(evidence) = &self.evidence else { return };
         let mut reading = Reading::new(self, text, hits);
-        reading.is_source = code::is_source(file);
+        reading.is_source = code::is_source(file) || text.starts_with("#!/");
         if reading.is_source {
             reading.seen.imports.extend(code::imports(file, text));
             reading.seen.packages.extend(code::package(file, text));

@@ -8,6 +8,7 @@ use crate::anonymize::plan::EntityKind;
 use crate::anonymize::vocabulary::{self, Vocabulary, capitalized};
 use crate::anonymize::{code, stand_in};
 use crate::finding::{Category, Channel, Finding, Severity};
+use crate::kind::Kind;
 use crate::read::escapes;
 use crate::recognize::Label;
 use crate::rules::Notice;
@@ -127,6 +128,8 @@ impl Seen {
         let host = host.to_lowercase();
         if LOGINS.contains(&mailbox) {
             return self.login(mailbox, &host);
+        } else if is_file_name(&host) {
+            return self.value(EntityKind::Email, &address.to_lowercase(), false);
         }
         self.value(EntityKind::Email, &address.to_lowercase(), true);
         let is_name = |word: &&str| {
@@ -163,6 +166,12 @@ impl Seen {
             }
         }
     }
+}
+
+/// Whether what follows an `@` ends like a file, as in `logo@2x.png`. Two letters are a country's domain, and `zip` is one too.
+fn is_file_name(host: &str) -> bool {
+    let is_domain = |ending: &str| ending.len() == 2 || ending == "zip";
+    Kind::promised_by(host).is_some() && !host.rsplit('.').next().is_some_and(is_domain)
 }
 
 /// Whether a network address is someone's. Small numbers are more often a version or a section.

@@ -208,6 +208,10 @@ impl<'s> Parties<'s> {
         self.add(Row { party: party.unwrap_or_default(), ..Row::new(kind, value) }, false);
     }
 
+    fn suggest_handle(&mut self, handle: &str) {
+        self.guesses.push(Row::new(EntityKind::Identifier, handle).listed_in(Group::Handle));
+    }
+
     /// The party that a name is another form of.
     fn party_of(&self, kind: EntityKind, name: &str) -> Option<&String> {
         let words = core(name);
@@ -357,7 +361,7 @@ impl<'s> Parties<'s> {
 
     /// A party's own sites and accounts. Links to other sites stay.
     fn sites(&mut self) {
-        for domain in self.seen.sites.keys() {
+        for domain in &self.seen.sites {
             let label = vocabulary::registered(domain).1;
             let party = self
                 .named_in(label, &self.organizations)
@@ -377,15 +381,13 @@ impl<'s> Parties<'s> {
             // Code needs the accounts of its dependencies, and its documentation links to them.
             let is_needed =
                 self.seen.accounts_in_code.contains(account) || !self.seen.imports.is_empty();
-            // An open-source tool has an account of its own name.
-            let is_tool = repository.len() > 2 && folded(account).starts_with(&folded(repository));
-            if (party.is_some()
-                || is_own
-                || !is_needed && !is_tool && !vocabulary::is_public(account))
-                && !self.covered.contains_key(&folded(account))
-                && !self.vocabulary.is_ordinary(account)
-            {
+            if self.covered.contains_key(&folded(account)) || self.vocabulary.is_ordinary(account) {
+                continue;
+            } else if party.is_some() || is_own {
                 self.add_to(party, EntityKind::Identifier, account);
+            } else if !is_needed && !vocabulary::is_public(account) {
+                // Most links to other people's repositories are to tools.
+                self.suggest_handle(account);
             }
         }
     }
@@ -400,7 +402,12 @@ impl<'s> Parties<'s> {
             if let Some(party) =
                 parties.get(domain).filter(|_| !self.covered.contains_key(&folded(segment)))
             {
-                self.add_to(Some(party.clone()), EntityKind::Identifier, segment);
+                // A word that the text also uses is the subject of a page, and no account.
+                let word = vocabulary::capitalized(segment);
+                match self.seen.rare.contains_key(&word) || self.seen.names.contains_key(&word) {
+                    true => self.suggest_handle(segment),
+                    false => self.add_to(Some(party.clone()), EntityKind::Identifier, segment),
+                }
             }
         }
     }

@@ -50,6 +50,14 @@ pub(super) fn clean(doc: &mut Document, options: Options) -> Gone {
         gone.push(Channel::Property);
     }
     let rules = Rules { comments: comments(doc), named: named(doc), options };
+    let own = doc
+        .objects
+        .values()
+        .filter_map(dictionary)
+        .filter_map(|it| it.get(b"Resources").ok()?.as_reference().ok());
+    for id in Vec::from_iter(own) {
+        doc.objects.get_mut(&id).into_iter().for_each(|it| keep_resources(it, &mut gone));
+    }
     let ids: Vec<ObjectId> = doc.objects.keys().copied().collect();
     for id in ids {
         let Some(object) = doc.objects.get_mut(&id) else { continue };
@@ -84,6 +92,16 @@ const NAMED: [&[u8]; 9] = [
     b"CharProcs",
     b"Dests",
 ];
+
+/// Removes what a program has stored among a page's resources, as some scanners do with its text (ISO 32000-2 §7.8.3).
+fn keep_resources(resources: &mut Object, gone: &mut Gone) {
+    let Ok(dict) = resources.as_dict_mut() else { return };
+    let is_foreign = |key: &&Vec<u8>| !NAMED.contains(&key.as_slice()) && *key != b"ProcSet";
+    for key in Vec::from_iter(dict.iter().map(|(key, _)| key).filter(is_foreign).cloned()) {
+        dict.remove(&key);
+        gone.push(Channel::Metadata);
+    }
+}
 
 fn named(doc: &Document) -> BTreeSet<ObjectId> {
     let dicts = doc.objects.values().filter_map(dictionary);
@@ -139,6 +157,9 @@ fn entries(dict: &mut Dictionary, rules: &Rules, is_named: bool, gone: &mut Gone
         if !stays && dict.remove(key).is_some() {
             gone.push(*channel);
         }
+    }
+    if !is_named && let Ok(resources) = dict.get_mut(b"Resources") {
+        keep_resources(resources, gone);
     }
     if is_typed(dict) {
         gone.extend(dict.has(b"T").then_some(Channel::Author));

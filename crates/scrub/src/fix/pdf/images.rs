@@ -154,7 +154,7 @@ pub(super) fn anonymize(job: &mut Job, path: &[String], pdf: &mut Pdf) {
         let Some(mut bitmap) = open(pdf, id) else { continue };
         let mut has_values = false;
         for _ in 0..text::PASSES_MAX {
-            let bars = text::find(job, &pixels::on_paper(&bitmap.view.image));
+            let bars = text::find(job, &pixels::on_paper(&bitmap.view.image), has_values);
             if bars.is_empty() {
                 break;
             }

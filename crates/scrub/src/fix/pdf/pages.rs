@@ -219,7 +219,9 @@ impl Changes {
         for picture in canvas.pictures.iter().filter(|_| reads_images) {
             let stream = picture.inline.as_ref();
             let raster = stream.and_then(|it| raster_of(&pdf.doc, it, pdf.limits.entry_bytes_max));
-            if raster.is_some_and(|it| !text::find(job, &pixels::on_paper(&it.image)).is_empty()) {
+            if raster
+                .is_some_and(|it| !text::find(job, &pixels::on_paper(&it.image), false).is_empty())
+            {
                 self.drop_inline(page, canvas, picture);
             }
         }
@@ -260,8 +262,11 @@ impl Changes {
                 // Text that is drawn as outlines loses the letters of planned values.
                 let is_planned =
                     job.replacer.as_ref().is_some_and(|it| it.picture(&drawing.id()).is_some());
-                let bars =
-                    if is_planned { text::find(job, &drawing.render(canvas)) } else { Vec::new() };
+                let bars = if is_planned {
+                    text::find(job, &drawing.render(canvas), false)
+                } else {
+                    Vec::new()
+                };
                 let is_hit = |bounds: &Rect| {
                     bars.iter().any(|bar| {
                         drawing.on_page(bar).meet(bounds).area()

@@ -14,6 +14,9 @@ use crate::read::pdf::page::{Gap, gap, is_column_gap};
 /// How far a long stand-in is made smaller; beyond that it is only made narrower.
 const SIZE_MIN: f64 = 0.75;
 
+/// Narrower letters are hard to read.
+const STRETCH_MIN: f64 = 0.45;
+
 /// How far a short stand-in is made wider, and how far its letters are then spaced, relative to the size. A gap that
 /// is left open reads as a column break.
 const STRETCH_MAX: f64 = 1.45;
@@ -67,6 +70,10 @@ impl StandIn {
         };
         (stand_in.size.is_normal() && stand_in.stretch.is_normal() && !stand_in.codes.is_empty())
             .then_some(stand_in)
+    }
+
+    fn is_squeezed(&self) -> bool {
+        self.face != Face::Bar && self.stretch.abs() < STRETCH_MIN
     }
 
     /// In thousandths of the size.
@@ -160,13 +167,38 @@ pub(super) fn find(job: &mut Job, canvas: &Canvas, glyphs: &[usize]) -> Vec<Foun
     let text = Text::of(canvas, glyphs);
     let mut edits = job.find(&text.text);
     job.count(&edits);
-    // A stand-in that is not split like its value goes where there is most room.
-    for value in edits.chunk_by_mut(|_, next| next.is_continuation && next.with.is_empty()) {
-        let longest = (0..value.len()).rev().max_by_key(|at| value[*at].range.len()).unwrap_or(0);
-        let with = std::mem::take(&mut value[0].with);
-        value[longest].with = with;
+    edits.chunk_by_mut(|_, next| next.is_continuation && next.with.is_empty()).for_each(spread);
+    let mut all = Vec::new();
+    for edit in &edits {
+        let found = drawn(canvas, edit, &text.glyphs_of(edit));
+        if found.iter().any(|it| it.stand_in.as_ref().is_some_and(StandIn::is_squeezed)) {
+            job.squeezed.insert(edit.with.clone());
+        }
+        all.extend(found);
     }
-    edits.iter().flat_map(|edit| drawn(canvas, edit, &text.glyphs_of(edit))).collect()
+    all
+}
+
+/// Puts a stand-in that is not split like its value where there is most room. If it is too long for that line, its words are
+/// spread over all lines of the value.
+fn spread(lines: &mut [Edit]) {
+    let longest = (0..lines.len()).rev().max_by_key(|at| lines[*at].range.len()).unwrap_or(0);
+    let with = std::mem::take(&mut lines[0].with);
+    if lines.len() == 1 || 2 * with.len() <= 3 * lines[longest].range.len() {
+        lines[longest].with = with;
+        return;
+    }
+    let (room, mut used, mut start) = (lines.iter().map(|it| it.range.len()).sum::<usize>(), 0, 0);
+    for line in lines {
+        used += line.range.len();
+        let ends = with.match_indices(' ').map(|(at, _)| at).chain([with.len()]);
+        let end = ends
+            .min_by_key(|end| end.abs_diff(with.len() * used / room.max(1)))
+            .unwrap_or(0)
+            .max(start);
+        with[start..end].trim().clone_into(&mut line.with);
+        start = end;
+    }
 }
 
 /// What is drawn for the glyphs of one edit: one thing for all, or a square for each glyph of vertical text.
@@ -184,8 +216,14 @@ fn drawn(canvas: &Canvas, edit: &Edit, glyphs: &[usize]) -> Vec<Found> {
     glyphs.chunk_by(|one, _| !is_vertical(*one)).map(found).collect()
 }
 
-/// Tells the user of the stand-ins that became bars.
+/// Tells the user of the stand-ins that became bars, or too narrow to read.
 pub(super) fn note_undrawable(job: &mut Job, path: &[String]) {
+    for with in std::mem::take(&mut job.squeezed) {
+        let message = format!(
+            "“{with}” is much longer than the text that it replaces, and is hard to read on the page. Choose a shorter stand-in."
+        );
+        job.note(path, Effect::Changed, "stand-in-too-long", message);
+    }
     let Some(replacer) = job.replacer.clone() else { return };
     for row in Vec::from_iter(job.replaced.keys().map(|at| &replacer.rows[*at])) {
         if row.action == Action::Replace && WINDOWS_1252.encode(&row.stand_in).2 {

@@ -99,7 +99,7 @@ fn redact(job: &mut Job, file: &mut [u8], bitmap: &Bitmap) -> Option<()> {
         return None;
     }
     let raster = Raster::open(&bitmap.file(file))?;
-    let bars = text::find(job, &pixels::on_paper(&raster.image));
+    let bars = text::find(job, &pixels::on_paper(&raster.image), false);
     let (width, height) = raster.size();
     let stride = (width as usize * depth).div_ceil(32) * 4;
     let bits = &mut file[bitmap.bits.clone()];

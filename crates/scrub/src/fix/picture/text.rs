@@ -5,7 +5,7 @@ use image::GrayImage;
 use super::tiff;
 use crate::fix::{Effect, Job};
 use crate::kind::Kind;
-use crate::ocr::LineWithWords;
+use crate::ocr::{Gray, LineWithWords};
 use crate::picture::pixels;
 use crate::picture::raster::{Raster, region};
 use crate::read::pdf::geometry::Area;
@@ -18,11 +18,18 @@ pub(in crate::fix) const PASSES_MAX: usize = 3;
 const MARGIN: f64 = 0.15;
 
 /// Finds and counts the planned values in an image. Empty without an engine, or if it fails: the scan of the copy
-/// then reports the image as unread.
-pub(in crate::fix) fn find(job: &mut Job, image: &GrayImage) -> Vec<Area> {
-    let Some(ocr) = job.ocr.clone().filter(|_| !pixels::is_blank(image)) else { return Vec::new() };
+/// then reports the image as unread. An image that `has_values` already is likely to repeat them, so it is also read for faint text.
+pub(in crate::fix) fn find(job: &mut Job, image: &GrayImage, has_values: bool) -> Vec<Area> {
+    if job.ocr.is_none() || pixels::is_blank(image) {
+        return Vec::new();
+    }
     let ready = pixels::for_reading(image);
-    let lines = ocr.lines_with_words(&ready).unwrap_or_default();
+    let bars = bars_in(job, &ready);
+    if bars.is_empty() && has_values { bars_in(job, &pixels::darkened(&ready)) } else { bars }
+}
+
+fn bars_in(job: &mut Job, ready: &Gray) -> Vec<Area> {
+    let lines = job.ocr.as_ref().and_then(|it| it.lines_with_words(ready).ok()).unwrap_or_default();
     let (mut text, mut words) = (String::new(), Vec::new());
     for LineWithWords { line, words: places } in &lines {
         let has_places = places.len() == line.text.split(' ').count();
@@ -97,7 +104,8 @@ fn first_frame(
     let mut has_values = redact(job, &mut raster);
     if raster.is_animated {
         let mut frames = pixels::frames(kind, bytes).into_iter();
-        has_values = has_values || frames.any(|it| !find(job, &pixels::on_paper(&it)).is_empty());
+        has_values =
+            has_values || frames.any(|it| !find(job, &pixels::on_paper(&it), false).is_empty());
         if has_values {
             let message = "The animation shows planned values, so only its first frame was kept.";
             job.note(path, Effect::Lost, "animation-lost", message);
@@ -127,9 +135,9 @@ fn redact(job: &mut Job, raster: &mut Raster) -> bool {
     let mut has_values = false;
     for _ in 0..PASSES_MAX {
         let shown = raster.upright();
-        let mut bars = find(job, &pixels::on_paper(&shown));
+        let mut bars = find(job, &pixels::on_paper(&shown), has_values);
         if let Some(hidden) = pixels::under_transparency(&shown).filter(|_| bars.is_empty()) {
-            bars = find(job, &hidden);
+            bars = find(job, &hidden, false);
         }
         if bars.is_empty() {
             break;
