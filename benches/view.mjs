@@ -1,6 +1,6 @@
 // The document view and the browser module in Chromium, against a demo that this starts and stops. docs/reference/benchmarks.md has the method.
 //
-// node benches/view.mjs [--program FILE] [--native FILE] [--rounds N] [--open FILE]... [--scroll FILE]... [--scan FILE]... [--sign FILE]...
+// node benches/view.mjs [--program FILE] [--native FILE] [--rounds N] [--open FILE]... [--scroll FILE]... [--replace FILE]... [--scan FILE]... [--sign FILE]...
 
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
@@ -73,6 +73,35 @@ async function scroll() {
   }
   frames.sort((one, other) => one - other);
   return { medianFrameMs: frames[300], p95FrameMs: frames[570], longestFrameMs: frames[599], longestTaskMs: Math.max(...window.frozen) };
+}
+
+// In the page: opens the copy at a suggestion and accepts it. It times the first frame that shows the stand-in, and the new copy.
+async function replace() {
+  const at = (id) => document.getElementById(id);
+  const until = async (condition) => {
+    while (!condition()) await new Promise(requestAnimationFrame);
+  };
+  const isSettled = () => !at("anonymized").hidden || !at("second-pass").hidden;
+  const isLoaded = () => document.querySelector("#view-pane[aria-busy=false] .slot > *");
+  at("view-copy").click();
+  const times = [];
+  for (let round = 0; round < 5; round++) {
+    await until(() => isSettled() && isLoaded());
+    const entry = document.querySelector(".view-item:has([id^=do-list]) > .view-entry");
+    if (entry === null) break;
+    entry.click();
+    await new Promise((next) => setTimeout(next, 1000));
+    const began = performance.now();
+    at("view-do-replace").click();
+    // A file that is quickly copied may be shown anew first.
+    await until(() => document.querySelector("#view-pane [data-pending]:not([data-pending='…'])") || (isSettled() && isLoaded()));
+    await new Promise((next) => requestAnimationFrame(() => setTimeout(next)));
+    const shownMs = performance.now() - began;
+    await until(() => isSettled() && isLoaded() && !document.querySelector("#view-pane [data-pending]"));
+    times.push([shownMs, performance.now() - began]);
+  }
+  const [shownMs, copiedMs] = [0, 1].map((column) => times.map((it) => Math.round(it[column])).sort((one, other) => one - other));
+  return { shownMs, copiedMs };
 }
 
 // In the page: answers the questions, and times "Agree and sign" until the last receipt is verified.
@@ -169,6 +198,7 @@ const { values: options } = parseArgs({
     rounds: { type: "string", default: "3" },
     open: files(ENGAGEMENT.map((name) => join(CASES, name))),
     scroll: files([]),
+    replace: files([]),
     scan: files([]),
     sign: files([]),
   },
@@ -186,6 +216,12 @@ try {
     await withBrowser(async (browser) => {
       print(`open ${basename(file)}`, await open(browser, site, [file]));
       print(`scroll ${basename(file)}`, await call(browser, scroll));
+    });
+  }
+  for (const file of options.replace) {
+    await withBrowser(async (browser) => {
+      await open(browser, site, [file]);
+      print(`replace ${basename(file)}`, await call(browser, replace));
     });
   }
   for (const file of options.sign) {

@@ -230,6 +230,20 @@ def export_packs(submissions, flagged):
         by(OLD, "lena", "policy", "replay", submission)
 
 
+def approve_unread_work():
+    """Released tools know of no approvals, and must still accept approved work."""
+    by(NEW, "admin", "program", "approval", "pilot", "--require")
+    approved = submit(OLD, "cara", "weir")
+    by(NEW, "lena", "approve", approved, "--yes")
+    await_status(approved, "cleared")
+    by(NEW, "admin", "program", "approval", "pilot", "--optional")
+    by(OLD, "lena", "export", approved, "--out", "approved.zip")
+    with zipfile.ZipFile("approved.zip") as pack:
+        assert any(name.startswith("approvals/") for name in pack.namelist())
+    verify("approved.zip")
+    by(OLD, "lena", "policy", "replay", approved)
+
+
 def work_side_by_side(creator, first, second):
     assert json.loads(fetch("/api/v1/log"))["format_version"] == VERSION
     anonymized, withdrawn, flagged = submit_side_by_side(first)
@@ -244,6 +258,7 @@ def work_side_by_side(creator, first, second):
         share_a_login()
     by(NEW, "lena", "hold", "place", "--program", "pilot", "--submission", first, "--preserve-only", *MATTER)
     export_packs([first, second, anonymized, withdrawn], flagged)
+    approve_unread_work()
     compare_round_trips()
 
 

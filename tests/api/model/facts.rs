@@ -46,6 +46,8 @@ pub struct Submission {
     pub withdrawn_purposes: BTreeSet<Purpose>,
     pub is_adverse: bool,
     pub is_accepted: bool,
+    /// Whether an officer approved its current version.
+    pub is_approved: bool,
     pub is_adverse_waived: bool,
     /// Whether its bytes were erased elsewhere, and no officer decided since.
     pub is_tainted: bool,
@@ -174,6 +176,8 @@ pub struct Facts {
     /// The files on which the reader fails, until someone asks for another attempt.
     pub unread: BTreeSet<usize>,
     pub files: usize,
+    /// Whether the program "pilot" makes unread work wait for approval. No one has the brief read, so that is all of its work.
+    pub requires_approval: bool,
 }
 
 impl Facts {
@@ -250,13 +254,21 @@ impl Facts {
         !it.is_erased && !it.is_withdrawn && !self.is_locked(it) && !self.is_stopped(it)
     }
 
+    pub fn awaits_approval(&self, it: &Submission) -> bool {
+        self.requires_approval && self.seat_of(it).program == PILOT && !it.is_approved
+    }
+
     pub fn may_be_released(&self, it: &Submission, purpose: Purpose) -> bool {
         // No one in the model consents to redistribution.
         let has_consent =
             purpose != Purpose::Redistribution && !it.withdrawn_purposes.contains(&purpose);
         let is_waiting = it.is_recalled || self.is_any_stored(&it.ordered_drafts);
         let is_read = it.current().iter().all(|file| !self.unread.contains(file));
-        let is_sound = it.is_accepted && it.is_complete() && is_read && !it.is_flagged();
+        let is_sound = it.is_accepted
+            && it.is_complete()
+            && is_read
+            && !it.is_flagged()
+            && !self.awaits_approval(it);
         self.is_open(it) && is_sound && has_consent && !is_waiting && !self.is_disputed(it)
     }
 

@@ -79,6 +79,21 @@ async fn a_history_at_the_first_format_version_keeps_every_promise() {
     }
 }
 
+#[tokio::test]
+async fn histories_of_a_program_that_requires_approval_keep_every_promise() {
+    let mut seen = run(5, STEPS, FormatVersion::LATEST).await;
+    seen.extend(run(37, STEPS, FormatVersion::LATEST).await);
+    for situation in [
+        "an approval",
+        "a refused approval",
+        "approved work in a release",
+        "unapproved work at a release",
+        "an erased submission",
+    ] {
+        assert!(seen.contains(situation), "{situation}: {seen:?}");
+    }
+}
+
 /// Random sequences rarely get this far.
 #[tokio::test]
 async fn only_the_version_with_an_erased_file_stays_recalled_also_under_a_preservation_hold() {
@@ -445,6 +460,9 @@ async fn run_with(
     if losses != Losses::Never {
         world = Box::pin(world.replicate()).await;
     }
+    if seed % 8 == 5 {
+        world.require_approval().await;
+    }
     for step in 0..steps {
         let action = [0, 4, 0].get(step).copied().unwrap_or_else(|| world.dice.below(RESTART + 1));
         println!("seed {seed}, step {step}: action {action}");
@@ -460,6 +478,10 @@ async fn run_with(
             world.seen.insert("a restart");
         } else {
             Box::pin(world.act(action)).await;
+        }
+        if world.facts.requires_approval && world.dice.below(3) == 0 {
+            Box::pin(world.settle()).await;
+            Box::pin(world.approve_work()).await;
         }
         Box::pin(world.settle()).await;
         if losses == Losses::AfterEachStep {

@@ -121,7 +121,7 @@ impl World {
             server.register(statement).await;
         }
         server.attest(&owner.sign_facts(&statements, 4)).await.status(201);
-        (it.is_accepted, it.is_adverse_waived) = (false, false);
+        (it.is_accepted, it.is_approved, it.is_adverse_waived) = (false, false, false);
         it.withdrawn_purposes.clear();
     }
 
@@ -148,6 +148,7 @@ impl World {
             withdrawn_purposes: BTreeSet::new(),
             is_adverse,
             is_accepted: false,
+            is_approved: false,
             is_adverse_waived: false,
             is_tainted: false,
             is_withdrawn: false,
@@ -220,6 +221,38 @@ impl World {
             400
         });
         self.facts.submissions[at].is_accepted = it.is_complete();
+    }
+
+    pub async fn require_approval(&mut self) {
+        let call =
+            self.server.put("/api/v1/programs/pilot/approval").json(&json!({ "required": true }));
+        call.by(&self.offices[PILOT].admin).send().await.status(200);
+        self.facts.requires_approval = true;
+    }
+
+    /// An officer approves work that waits, and is refused if it is held, quarantined or withdrawn.
+    pub async fn approve_work(&mut self) {
+        let facts = &self.facts;
+        let waits = |it: &Submission| {
+            let has_purpose =
+                Purpose::ALL[..2].iter().any(|of| !it.withdrawn_purposes.contains(of));
+            facts.awaits_approval(it)
+                && it.is_accepted
+                && has_purpose
+                && facts.is_known(facts.seat_of(it))
+        };
+        let Some(at) = self.dice.pick(&facts.submissions, waits) else { return };
+        let (it, officer) = (&facts.submissions[at], &self.offices[PILOT].first);
+        let path = format!("/api/v1/submissions/{}/approval", it.work.id);
+        let state = self.server.get(format!("{path}?purpose=legal")).by(officer).send().await;
+        let version =
+            if state.status.is_success() { state.json()["version"].take() } else { json!(0) };
+        let answer =
+            self.server.post(path).json(&json!({ "version": version })).by(officer).send().await;
+        let is_open = facts.is_open(it);
+        assert_eq!(answer.status.is_success(), is_open, "{answer:?}");
+        self.facts.submissions[at].is_approved = is_open;
+        self.seen.insert(if is_open { "an approval" } else { "a refused approval" });
     }
 
     pub async fn waive(&mut self) {
@@ -417,6 +450,8 @@ impl World {
                 ("withdrawn work at a release", it.withdrawn_purposes.contains(&purpose)),
                 ("flagged work at a release", it.is_flagged() && facts.is_open(it)),
                 ("preserved work in a release", may && facts.is_held(it)),
+                ("approved work in a release", may && it.is_approved),
+                ("unapproved work at a release", facts.awaits_approval(it) && facts.is_open(it)),
             ] {
                 self.seen.extend((is_here && it.is_accepted && is_so).then_some(situation));
             }

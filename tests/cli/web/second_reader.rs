@@ -92,6 +92,11 @@ fn passages_become_suggestions_and_those_that_stay_reach_the_reviewer() {
     browser.click("#anonymize-go");
     is_anonymized(&site);
     assert!(!site.words().contains("does not have that plan"));
+    // The verdict on an unchanged file still stands.
+    answer_all(&site);
+    go_to(&site, "check");
+    says(&site, "The second reader could still name your client");
+    go_to(&site, "anonymize");
     decide(&site, "cures the milk for nine hours", "keep");
     decide(&site, "Qualtrough", "redact");
     browser.click("#view-copy");

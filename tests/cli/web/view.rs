@@ -342,6 +342,16 @@ fn what_remains_is_listed_in_groups_and_a_listed_name_needs_a_decision() {
             && copy.contains("Oskarix"),
         "{copy}"
     );
+
+    // A decision shows at once, with the stand-in that the next copy then has.
+    choose_party(&site, "Oskarix");
+    let pending = browser.text(
+        "document.getElementById('view-do-replace').click();
+         return new Promise(next => setTimeout(() => next(document.querySelector('#view-pane [data-pending]')?.dataset.pending ?? '')))",
+    );
+    assert!(pending.len() > 4, "{pending:?}");
+    shows_text(&site, &format!("from {pending}, from Tevrano"));
+    browser.wait("return document.querySelector('#view-pane [data-pending]') === null");
 }
 
 #[test]

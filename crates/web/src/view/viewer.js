@@ -9,7 +9,7 @@ import { button, element, pause, say } from "./ui.js";
 /** @typedef {import("./model.js").Mark} Mark */
 /**
  * @typedef {object} Options
- * @property {(value: string) => {style: string, title: string}} [describeRow]
+ * @property {(value: string) => {style: string, title: string, pending?: string}} [describeRow] `pending` is shown over the value.
  * @property {(mark: Mark) => void} [onMark] A highlight was clicked.
  * @property {(content: HTMLElement) => void} [onContent] A chunk or a page has been put on the page.
  * @property {(surface: HTMLElement) => void} [onSurface] An image or a page is shown, or needs a new look.
@@ -95,8 +95,9 @@ export class Viewer {
   /**
    * @param {import("./pixels.js").Source} source
    * @param {boolean} keepsPlace Whether it is another version of the open file.
+   * @param {() => void} [onLoad] Called just before it is shown.
    */
-  async open(source, keepsPlace) {
+  async open(source, keepsPlace, onLoad) {
     if (!keepsPlace) this.close(say("view-loading"));
     const load = ++this.#loads;
     this.pane.element.ariaBusy = "true";
@@ -104,6 +105,7 @@ export class Viewer {
       const outline = await readOutline(await source.ask([]));
       if (load !== this.#loads) return;
       const restore = this.pane.bookmark();
+      onLoad?.();
       [this.outline, this.passage, this.#cursor] = [outline, null, [0, -1]];
       this.#describe();
       await this.pane.show(outline.sections, source);
@@ -155,10 +157,12 @@ export class Viewer {
     if (!content.isConnected) return;
     for (const highlight of content.querySelectorAll("[data-mark]")) {
       const mark = this.#markOf(highlight);
-      const standIn = mark.isStandIn ? { style: "stand-in", title: say("view-is-stand-in") } : undefined;
+      const standIn = mark.isStandIn ? { style: "stand-in", title: say("view-is-stand-in"), pending: undefined } : undefined;
       const described = mark.row === undefined ? standIn : this.options.describeRow?.(mark.row);
       highlight.setAttribute("data-style", described?.style ?? mark.severity ?? "concealed");
       highlight.setAttribute("title", described?.title ?? nameOf(mark));
+      if (described?.pending) highlight.setAttribute("data-pending", described.pending);
+      else highlight.removeAttribute("data-pending");
     }
     this.options.onContent?.(content);
     this.#zoom.hidden &&= content.querySelector(".surface") === null;
@@ -188,6 +192,11 @@ export class Viewer {
       this.status.textContent = [nameOf(mark), this.placeOf(offsets[0])].filter(Boolean).join(" · ");
     }
     return mark;
+  }
+
+  /** Highlights the selected text as decided, until the file is shown again with its new marks. */
+  markPassage() {
+    if (this.passage) CSS.highlights?.set("decided", new Highlight(rangeOf(this.pane.element, ...this.passage)));
   }
 
   /** Makes the next `reveal` start at the top. */

@@ -10,7 +10,7 @@ import { ROLES, current, idOf, inputs, isBlocking, keyOf, lacksStandIn, unchecke
 
 /** @typedef {import("./state.js").Prepared} Prepared */
 
-/** Decisions are applied after this pause. Where that takes a slow upload, the contractor says when. */
+/** Decisions are applied after a pause of at most this, and less if the copies are quickly made. Where that takes a slow upload, the contractor says when. */
 const APPLY_PAUSE_MS = 300;
 const SLOW_MS = 5000;
 const LARGE_BYTES = 256 << 10;
@@ -19,7 +19,7 @@ const nameFields = [at("names"), ...all(at("roles"), "textarea")];
 
 /** @type {typeof import("./editor.js") | undefined} */
 let editor;
-let [isBusy, isPlanning, isSlow, timer] = [false, false, false, 0];
+let [isBusy, isPlanning, isSlow, timer, lastMs] = [false, false, false, 0, 0];
 
 /** @param {unknown} cause A browser does not repeat a failed import. */
 const notLoaded = (cause) => Promise.reject(new Error(say("anonymize-reload"), { cause }));
@@ -137,7 +137,8 @@ async function run(task) {
   const began = performance.now();
   await loadEditor().then(task).catch(complain);
   const isLarge = [...fitting(originals())].reduce((sum, { size }) => sum + size, 0) > LARGE_BYTES;
-  [isBusy, isPlanning, isSlow] = [false, false, !isOnDevice() && isLarge && performance.now() - began > SLOW_MS];
+  lastMs = performance.now() - began;
+  [isBusy, isPlanning, isSlow] = [false, false, !isOnDevice() && isLarge && lastMs > SLOW_MS];
   if (stored.prepared) render(stored.prepared);
   saveFiles();
   enter();
@@ -152,7 +153,7 @@ function apply() {
 
 function decided() {
   clearTimeout(timer);
-  timer = isSlow && !draft.rows.some(lacksStandIn) ? 0 : setTimeout(apply, APPLY_PAUSE_MS);
+  timer = isSlow && !draft.rows.some(lacksStandIn) ? 0 : setTimeout(apply, isOnDevice() ? Math.min(APPLY_PAUSE_MS, lastMs / 4) : APPLY_PAUSE_MS);
   at("anonymize-problem").textContent = "";
   if (at("view-status")) at("view-status").textContent = "";
   enter();

@@ -36,11 +36,13 @@ let showsCopy = false;
 let isPlanning = false;
 /** What the pane shows, and when it will have loaded. */
 let opened = { inputs: "", key: "", version: "", loaded: Promise.resolve() };
+/** @type {Set<string>} The IDs of the rows whose values the copy in the pane has. */
+let inPane = new Set();
 /** While a button is held down, replacing it would swallow the click. */
 let isPointerDown = false;
 
 const viewer = new Viewer(at("view"), {
-  describeRow: (value) => describe(rows.get(value) ?? newRow("term", value, "keep")),
+  describeRow: (value) => ({ ...describe(rows.get(value) ?? newRow("term", value, "keep")), pending: pendingText(rows.get(value)) }),
   onMark: ({ row }) => row !== undefined && choose(row),
   onSurface: showBoxes,
 });
@@ -55,6 +57,15 @@ const nextButton = button("", nextSuggestion, { id: "view-next", className: "" }
 const openFile = () => files[viewer.files.selectedIndex];
 /** @param {Row[]} party */
 const isChosen = (party) => party.some((row) => idOf(row) === chosen);
+
+/**
+ * @param {Row | undefined} row
+ * @returns {string | undefined} What the next copy will have in the place of a value that the shown one still has.
+ */
+function pendingText(row) {
+  if (!row || !showsCopy || row.action === "keep" || isGraphic(row) || !inPane.has(idOf(row))) return undefined;
+  return row.action === "redact" ? "[REDACTED]" : row.stand_in || "…";
+}
 
 /** Loads the chosen file, unless the pane has it with the current highlights. */
 function showFile() {
@@ -76,7 +87,10 @@ function showFile() {
   opened = { ...opened, key, version };
   if (isStale && isSameFile) viewer.pane.element.ariaBusy = "true";
   else if (isStale || !file) viewer.close(isStale ? say("view-loading") : say("view-no-copy"));
-  else opened.loaded = viewer.open(source, isSameFile);
+  else {
+    const kept = new Set(draft.rows.filter(({ action }) => action === "keep").map(idOf));
+    opened.loaded = viewer.open(source, isSameFile, () => (inPane = kept));
+  }
   if (isStale) dispatchEvent(new Event("copies-wanted"));
   return opened.loaded;
 }
@@ -182,6 +196,7 @@ async function applyToText(action) {
     viewer.status.textContent = say("view-too-short");
     return viewer.text.focus();
   }
+  viewer.markPassage();
   getSelection()?.removeAllRanges();
   viewer.text.value = "";
   choose(addTexts(lines.length === 1 ? await viewer.asStored(lines[0]) : lines, action));

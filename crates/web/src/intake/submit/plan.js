@@ -91,7 +91,7 @@ export function decide(rows, action) {
   const [values, short] = [new Set(rows.map(({ value }) => value)), new Set(rows.map(initials))];
   const isOtherForm = (/** @type {Row} */ other) => !rows[0].column && (short.has(other.value) || values.has(initials(other) ?? ""));
   const others = draft.rows.filter((row) => action !== "keep" && row.action === "keep" && !row.isDecided && isName(row) && isOtherForm(row));
-  edit([...rows, ...others], () => ({ action }));
+  edit([...rows, ...others], (row) => ({ action, stand_in: row.stand_in || (action === "replace" && row.proposal) || "" }));
 }
 
 /**

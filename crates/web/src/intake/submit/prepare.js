@@ -81,7 +81,7 @@ async function anonymize(rows, findsNames, only) {
     await isolate(head, files);
     return copy(head, files);
   });
-  const { head: { copies, rows: planned, groups, invalid, csv, ...result }, take } = await unframe(response);
+  const { head: { copies, rows: planned, groups, proposals, invalid, csv, ...result }, take } = await unframe(response);
   if (result.title === null) throw new Error(say("view-title"));
   await pause();
   /** @type {{path: string[], reason: string}[]} */
@@ -107,7 +107,7 @@ async function anonymize(rows, findsNames, only) {
     const earlier = known.get(idOf(row));
     // A kept item is planned anew once it is named as a party.
     const isReopened = groups[at] === "unapplied" || (earlier?.action === "keep" && (row.action !== "keep" || groups[at] === "named"));
-    return { ...earlier, ...row, group: groups[at], ...(isReopened && { isDecided: false }) };
+    return { ...earlier, ...row, group: groups[at], proposal: proposals[at] ?? earlier?.proposal, ...(isReopened && { isDecided: false }) };
   });
   // The contractor gives their own reason for what they chose to keep.
   const kept = Object.entries(result.kept).filter(([, at]) => !all[at].isDecided).map(([id, at]) => [id, all[at].reason]);

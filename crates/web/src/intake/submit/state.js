@@ -20,6 +20,7 @@ import { draft, isOnDevice, start, stored } from "./draft.js";
  * @property {boolean} [isDecided] Whether the contractor has decided about it.
  * @property {"contractor" | "reviewer" | "second-pass"} [addedBy]
  * @property {string} [place] Where a passage was quoted.
+ * @property {string} [proposal] The stand-in of a suggestion, should it be accepted.
  * @property {string} [column] The column whose suggestions are decided together with it.
  */
 /** @typedef {import("./hash.js").Hashed & {original?: string, isUnchanged?: boolean, unread?: string[], remains?: Remains | null}} Copy */
