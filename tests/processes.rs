@@ -41,6 +41,20 @@ fn the_engine_reads_a_screenshot() {
 }
 
 #[test]
+fn the_engine_reads_a_screenshot_that_is_upside_down() {
+    let engine = Tesseract::find().expect("tesseract (Debian: tesseract-ocr)");
+    let mut image = screenshot("words.pgm");
+    let [left, top, width, height] = engine.lines_with_words(&image).unwrap()[0].words[1];
+    image.pixels.reverse();
+    let read = engine.lines_with_words(&image).unwrap().remove(0);
+    assert_eq!(read.line.text, "Project Globodyne");
+    assert_eq!(
+        read.words[1],
+        [image.width - left - width, image.height - top - height, width, height]
+    );
+}
+
+#[test]
 fn a_picture_that_takes_too_long_is_given_up() {
     let engine = Tesseract::find().expect("tesseract (Debian: tesseract-ocr)");
     let engine = engine.with_time_max(Duration::ZERO);

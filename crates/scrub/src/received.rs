@@ -8,7 +8,7 @@ use crate::detect::columns::position;
 use crate::finding::Channel;
 use crate::fix::formula::{Dialect, Token, tokens};
 use crate::gather::{WORKBOOK, is_read};
-use crate::read::office::words::{PART_NAME, is_format_words};
+use crate::read::office::words::{PART_NAME, is_format_words, is_schema};
 use crate::transcript::Transcript;
 
 /// The brackets around the name of a file or a sheet, which has a line of its own.
@@ -36,6 +36,8 @@ pub(crate) fn is_shown(block: &Block, place: Place, text: &str) -> bool {
         Channel::FileName => {
             block.field_name(place) != Some(PART_NAME) && !text.starts_with("page ")
         }
+        // A picture's alternative text, which Word fills in with the path of its file.
+        Channel::OtherPart => block.field_name(place) == Some("descr"),
         Channel::Visible if has_settings => place.field == 0,
         Channel::PictureText | Channel::ExternalLink => true,
         channel => is_read(channel),
@@ -148,7 +150,9 @@ impl Transcript {
                 }
                 continue;
             } else if !is_shown(block, place, text) {
-                self.note(text, bytes_max);
+                if !is_schema(text) {
+                    self.note(text, bytes_max);
+                }
                 continue;
             }
             if let Some(name) =

@@ -429,3 +429,20 @@ fn a_fixed_archive_names_no_owner() {
     assert_eq!(rules_of(&report), Vec::<&str>::new());
     assert_eq!(fixed.removed.len(), 2);
 }
+
+#[test]
+fn a_plan_lists_names_in_the_history_but_no_commit_and_no_identifier() {
+    let folder = Folder::new("listed");
+    folder.git(&["init", "-q"]);
+    folder.commit("a.js", b"// Zorvanta needs nodeType here.\nrun();\n", "Add it");
+    folder.commit("a.js", b"run();\n", "Shorten it");
+    let plan = scanner().plan(vec![attestry_scrub::File::of("work.tar", folder.tar())]);
+    let listed = Vec::from_iter(plan.suggestions().into_iter().map(|row| row.value.as_str()));
+    let first = folder.git(&["rev-parse", "HEAD~"]);
+    assert!(
+        listed.contains(&"Zorvanta")
+            && !listed.contains(&"nodeType")
+            && !listed.contains(&&first[..12]),
+        "{listed:?}"
+    );
+}

@@ -401,6 +401,14 @@ mod tests {
         language.ids().map(str::to_owned).collect()
     }
 
+    #[test]
+    fn no_id_has_two_messages() {
+        for language in [Language::English, Language::German] {
+            let mut seen = BTreeSet::new();
+            assert_eq!(Vec::from_iter(language.ids().filter(|id| !seen.insert(*id))), [""; 0]);
+        }
+    }
+
     /// Messages whose ids are put together from a word of the service.
     fn made() -> BTreeSet<String> {
         let mut ids = BTreeSet::new();

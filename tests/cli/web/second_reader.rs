@@ -6,7 +6,7 @@ use super::{
     Site,
     mishaps::{answer, answer_all, consent_again, describe, finish, go_to, reload_page},
     submit::{NEW, begins, is_anonymized, says},
-    view::{choose_party, decide, entry, shows_text},
+    view::{choose_party, decide, entry, open_file, shows_text},
 };
 use crate::cli::{
     review::reviewed_program_with,
@@ -92,12 +92,13 @@ fn passages_become_suggestions_and_those_that_stay_reach_the_reviewer() {
     browser.click("#anonymize-go");
     is_anonymized(&site);
     assert!(!site.words().contains("does not have that plan"));
+    decide(&site, "cures the milk for nine hours", "keep");
+    decide(&site, "Qualtrough", "keep");
+    is_anonymized(&site);
     // The verdict on an unchanged file still stands.
-    answer_all(&site);
-    go_to(&site, "check");
+    consent_again(&site);
     says(&site, "The second reader could still name your client");
     go_to(&site, "anonymize");
-    decide(&site, "cures the milk for nine hours", "keep");
     decide(&site, "Qualtrough", "redact");
     browser.click("#view-copy");
     shows_text(&site, "sells in [REDACTED]");
@@ -114,6 +115,43 @@ fn passages_become_suggestions_and_those_that_stay_reach_the_reviewer() {
         "changed since the second reader read it",
     ] {
         assert!(told.contains(words), "{words}: {told}");
+    }
+}
+
+#[test]
+fn a_passage_that_two_files_share_is_decided_and_highlighted_in_each_by_itself() {
+    let model = LanguageModel::quoting(&PASSAGES[..1]);
+    let scene = reviewed_program_with(&[
+        "--second-reader",
+        &model.url,
+        "--second-reader-provider",
+        "Lumen AI",
+    ]);
+    let site = Site::of(&scene);
+    let browser = &site.browser;
+    site.sign_in(NEW, &scene.key("cara"));
+    begins(&site);
+    std::fs::write(scene.path("request/mail.txt"), format!("Please check this.\n{MEMO}")).unwrap();
+    describe(&site, &scene, ("memo.txt", MEMO));
+    browser.click("#anonymize-go");
+    is_anonymized(&site);
+    browser.click("#reader-go");
+    for name in ["mail.txt", "memo.txt"] {
+        says(&site, &format!("→ a food company ({name})"));
+    }
+    is_anonymized(&site);
+    browser.run(
+        "[...document.querySelectorAll('.view-item')].find(it => it.textContent.includes('(mail.txt)')).lastChild.click()",
+    );
+    is_anonymized(&site);
+    for (name, style) in [("memo.txt", "suggest"), ("mail.txt", "replace")] {
+        open_file(&site, name);
+        let marks = "[...document.querySelectorAll('#view-pane mark')].filter(it => it.textContent.includes('yogurt'))";
+        assert_eq!(
+            browser.text(&format!("return {marks}.map(it => it.dataset.style).join()")),
+            style,
+            "{name}"
+        );
     }
 }
 

@@ -309,9 +309,10 @@ fn what_remains_is_listed_in_groups_and_a_listed_name_needs_a_decision() {
     );
     describe(&site, &scene, ("memo.txt", &memo));
     answer(&site, "title=Advice on Plinthora|names=Target Corporation");
-    browser.write("#names-people", "Sky Walker");
+    browser.write("#names-people", "Sky Walker, Odile Tarrow");
     browser.click("#anonymize-go");
     says(&site, "Listed names that remain");
+    says(&site, "Not found in any file’s text: Odile Tarrow. Check the spelling");
     browser.wait("return !document.getElementById('anonymized').hidden");
     let names_in = |group: &str| {
         let script = format!(

@@ -17,6 +17,10 @@ const TIME_MAX: Duration = Duration::from_secs(60);
 /// Most languages that are asked for at once; each makes the engine slower.
 const LANGUAGES_MAX: usize = 4;
 
+/// A picture with this many words, few of them read with this confidence, is also read upside down.
+const WORDS_MIN: usize = 2;
+const CONFIDENCE_SURE: f32 = 80.0;
+
 /// Columns of the engine's table: kind of row, block, paragraph, line, place, confidence, word.
 const COLUMNS: usize = 12;
 
@@ -101,8 +105,38 @@ impl Ocr for Tesseract {
     }
 
     fn lines_with_words(&self, picture: &Gray) -> Result<Vec<LineWithWords>, OcrError> {
-        Ok(lines(&self.processes.read(&to_png(picture)?, self.time_max)?))
+        let read = |image: &Gray| self.processes.read(&to_png(image)?, self.time_max);
+        let table = read(picture)?;
+        // The engine reads text that is upright or turned to the right, and makes nonsense of the other two ways.
+        let (sure, all) = sure_words(&table);
+        if all >= WORDS_MIN && 4 * sure < all {
+            let turned =
+                Gray { pixels: picture.pixels.iter().rev().copied().collect(), ..*picture };
+            if let Some(table) = read(&turned).ok().filter(|it| sure_words(it).0 > 2 * sure + 1) {
+                return Ok(lines(&table).into_iter().map(|it| turned_back(it, picture)).collect());
+            }
+        }
+        Ok(lines(&table))
     }
+}
+
+/// How many words of the engine's table have three letters and a high confidence, and how many it has in all.
+fn sure_words(table: &str) -> (usize, usize) {
+    let words = table.lines().filter_map(|row| {
+        let (rest, word) = row.strip_prefix("5\t")?.rsplit_once('\t')?;
+        let is_sure = rest.rsplit('\t').next()?.parse::<f32>().ok()? >= CONFIDENCE_SURE;
+        (!word.trim().is_empty()).then(|| is_sure && word.chars().count() > 2)
+    });
+    words.fold((0, 0), |(sure, all), is_sure| (sure + usize::from(is_sure), all + 1))
+}
+
+/// A line that was read upside down, at its place in the picture.
+fn turned_back(mut read: LineWithWords, picture: &Gray) -> LineWithWords {
+    for [left, top, width, height] in read.words.iter_mut().chain([&mut read.line.place]) {
+        *left = picture.width.saturating_sub(left.saturating_add(*width));
+        *top = picture.height.saturating_sub(top.saturating_add(*height));
+    }
+    read
 }
 
 /// The engine reads its standard input one byte at a time, which takes far longer than compressing the image.

@@ -141,7 +141,9 @@ pub(super) fn overview(document: &mut Document, dossier: &Dossier, people: &Peop
                 who(people, &it.approved_by.to_string()), it.recognized_files, it.unread_files, it.redaction_check
             )
         });
-        rows.push(("Approvals, not in the timeline", lines.collect()));
+        let limit =
+            "An approval lapses with an amendment, and if its officer's key is revoked".to_owned();
+        rows.push(("Approvals, not in the timeline", lines.chain([limit]).collect()));
     }
     if !people.appointments.is_empty() {
         let line = |(key, how): &(String, crate::people::Appointment)| {

@@ -209,7 +209,7 @@ impl Scanner {
         })
     }
 
-    /// For each row, the stand-in that it would get if it is a suggestion and were accepted. A page can then show the decision
+    /// For each row, the stand-in that it would get if it is a listed item and were replaced. A page can then show the decision
     /// before the copies are made again.
     pub(crate) fn proposals(
         &self,
@@ -217,12 +217,13 @@ impl Scanner {
         present: &BTreeSet<String>,
     ) -> Result<Vec<String>, PlanError> {
         let (mut rows, going) = (plan.rows.clone(), self.going(plan.rows.iter())?);
-        let open = rows.iter_mut().filter(|row| row.is_open() && row.count > 0);
+        let is_item = |row: &Row| row.count > 0 && (row.is_open() || row.is_kept_item());
+        let open = rows.iter_mut().filter(|row| is_item(row));
         open.take(PROPOSALS_MAX).for_each(|row| row.action = Action::Replace);
         StandIns::new(&mut rows, Vocabulary(self.rules.detector.lexicon()), present)
             .fill(&mut rows, |text| going.first_in(text).is_some());
         let proposal =
-            |(row, given): (Row, &Row)| if given.is_open() { row.stand_in } else { String::new() };
+            |(row, given): (Row, &Row)| if is_item(given) { row.stand_in } else { String::new() };
         Ok(rows.into_iter().zip(&plan.rows).map(proposal).collect())
     }
 
@@ -363,6 +364,7 @@ impl Scanner {
 /// Nobody needs to decide about a guess in a file's markup, where fonts and styles are named after people.
 fn is_counted(row: &Row, is_listed: bool, location: &Location) -> bool {
     location.channel != Channel::OtherPart
+        || location.field.as_deref() == Some("descr")
         || row.action != Action::Keep && (row.kind != EntityKind::Person || is_listed)
 }
 

@@ -42,6 +42,17 @@ fn clipped(head: &str, word: &str) -> Vec<String> {
     ends.map(|(end, _)| format!("{head} {}", &word[..end])).collect()
 }
 
+/// The initials of three words, with the first syllable in place of one of them, as in `OSGeo` and `FINOS`.
+fn contracted(words: [&str; 3]) -> Vec<String> {
+    let with = |long: usize| {
+        let parts = words.iter().enumerate();
+        String::from_iter(
+            parts.flat_map(|(at, word)| word.chars().take(if at == long { 3 } else { 1 })),
+        )
+    };
+    (0..words.len()).map(with).collect()
+}
+
 /// The word with one letter after the first left out, doubled, or swapped with the next.
 fn misspelled(word: &str) -> Vec<String> {
     let letters = Vec::from_iter(word.chars());
@@ -78,6 +89,9 @@ pub(super) fn of(name: &str, vocabulary: Vocabulary<'_>) -> Vec<String> {
         let initials = String::from_iter(leading.iter().filter_map(|word| word.chars().next()));
         all.extend(clipped(&initials, last));
         all.push(format!("{initials} {last}"));
+    }
+    if let [first, second, third, ..] = words[..] {
+        all.extend(contracted([first, second, third]));
     }
     if let Some(first) = words.first()
         && MISSPELLED_LETTERS.contains(&first.chars().count())

@@ -453,6 +453,8 @@ impl<'s> Judge<'s> {
             || mention.has(sign::DEFINED) && is_proper
             || !is_authority
                 && mention.has(sign::INSTITUTION)
+                // A `Committer Group` consists of `Committers`.
+                && !words.iter().any(|word| self.seen.rare.contains_key(&format!("{word}s")))
                 && (has_name
                     || is_model
                         && !is_generic(&short)

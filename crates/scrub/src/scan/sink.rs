@@ -174,7 +174,14 @@ impl<'s> Sink<'s> for Scan<'s> {
     fn file_name(&mut self, site: &Site) {
         let mut block = Block::whole();
         let field = if site.depth > 1 && is_part_name(site.name()) { PART_NAME } else { "name" };
-        block.field(Place::of(Channel::FileName), field, site.name());
+        // The commit before the path of an earlier version is our own label, which no copy has.
+        let path =
+            site.name().split_once(':').filter(|_| self.commit.is_some() && self.is_planning());
+        block.field(
+            Place::of(Channel::FileName),
+            field,
+            path.map_or(site.name(), |(_, path)| path),
+        );
         self.block(site, &block);
     }
 

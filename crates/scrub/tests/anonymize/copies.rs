@@ -65,6 +65,7 @@ fn a_listed_name_that_stays_in_a_file_name_or_is_clipped_is_reported() {
             "hollowo",
         ),
         ("Jarrow & Jessop", "2025_JNJ_PLAN.txt", "Jarrow & Jessop had a good year.", "jnj"),
+        ("Open Source Quarrying Foundation", "osqua_guide.txt", "The year was good.", "osqua"),
         ("Microtherm Ltd", "MCTM model.txt", "Microtherm Ltd had a good year.", "mctm"),
     ] {
         let scanner = listing(term);
@@ -92,9 +93,12 @@ fn a_ticker_an_account_and_a_joined_name_go_with_their_party() {
         b"QUARVEX Corporation (QRVX) rose. We regressed QRVX on the index.",
     );
     assert!(!text(&copied).contains("QRVX"), "{}", text(&copied));
-    let links = b"See https://github.com/7k7q-org/platform/pull/12 and https://7k7q.freshdesk.com/a/tickets/5 now.";
+    let links = b"See https://github.com/zorvq-org/platform/pull/12 and https://7k7q.freshdesk.com/a/tickets/5 now.";
     let (_, copied) = anonymize(&listing(CLIENT), "a.txt", links);
-    assert!(!text(&copied).contains("7k7q") && text(&copied).contains(".freshdesk.com/a/"));
+    assert!(
+        ["7k7q", "zorvq"].iter().all(|it| !text(&copied).contains(it))
+            && text(&copied).contains(".freshdesk.com/a/")
+    );
     let joined = b"The TideLedger Project publishes a checklist. See https://www.tideledgerproject.org/start for more.";
     let (plan, copied) = anonymize(&listing("TideLedger"), "a.txt", joined);
     let start = format!("The {} Project publishes", stand_in(&plan, "TideLedger"));
@@ -180,8 +184,8 @@ fn a_house_number_is_no_address_and_a_year_in_a_namespace_blocks_no_copy() {
 
 #[test]
 fn a_count_in_a_cell_and_the_account_of_a_tool_stay() {
-    let table =
-        "Project,Cost\n57 CBM Wells located in Campbell County,900\nTunnel 1 Pump Station,400\n";
+    let table = "Project,Cost\n57 CBM Wells located in Campbell County,900\nTunnel 1 Pump Station,400\n\
+        2017 LIMITED-PURPOSE STREET MAINTENANCE AND PUBLIC TRANSPORTATION PERMANENT SALES TAX FUND,7\n";
     let script = "Install [tmux](https://github.com/tmux/tmux) with `brew install tmux`.\n";
     for (name, content) in [("a.csv", table), ("a.md", script)] {
         let (scanner, bytes) = (listing(CLIENT), content.as_bytes());
@@ -263,5 +267,94 @@ fn the_name_of_an_empty_folder_is_read_and_anonymized() {
         let read = received(&scanner, &copied);
         assert!(read.contains("buys Zorvanta") && !read.contains("Brinewell"), "{read}");
         assert_eq!(listed(&plan), ["Zorvanta"]);
+    }
+}
+
+#[test]
+fn the_maker_of_a_format_can_be_the_client() {
+    let mut book = parts(&file("formulas.xlsx"));
+    let sheet = book.get_mut("xl/worksheets/sheet1.xml").unwrap();
+    let namespace =
+        "<worksheet xmlns:x14ac=\"http://schemas.microsoft.com/office/spreadsheetml/2009/9/ac\" ";
+    let row = "<row r=\"900\"><c r=\"A900\" t=\"inlineStr\"><is><t>See https://www.microsoft.com/a</t></is></c></row></sheetData>";
+    *sheet = String::from_utf8_lossy(sheet)
+        .replace("<worksheet ", namespace)
+        .replace("</sheetData>", row)
+        .into_bytes();
+    let scanner = listing("Microsoft Corporation");
+    let (mut plan, copied) = anonymize(&scanner, "a.xlsx", &super::package(&book));
+    assert!(
+        all_parts(&copied).contains(namespace) && !all_parts(&copied).contains("www.microsoft")
+    );
+    let mut check = scanner.name_check(&plan);
+    check.add("", &scanner.text_of_copy("a.xlsx", copied.bytes.as_deref().unwrap()));
+    check.finish(&mut plan);
+    assert!(
+        listed(&plan).iter().all(|it| !it.contains("spreadsheetml") && !it.contains(".com")),
+        "{plan:#?}"
+    );
+}
+
+#[test]
+fn what_only_begins_like_the_client_stays() {
+    let rules = "Quarvex Group has two kinds of work. In a Quarvex Technical Project (QTP), the members write code, and each QTP has a lead.\n\
+        The Builder Committer Group elects the Committers.\n\nManagement of Projects Within Quarvex Group\n";
+    let model = "Energy Inventions LLC models the use of energy. Its source is the Annual Outlook, under Energy, which is public.\n";
+    for (term, content, stays) in [
+        (
+            "Quarvex Group",
+            rules,
+            &["each QTP", "the Committers", "Management of Projects Within"][..],
+        ),
+        ("Energy Inventions LLC", model, &["under Energy,"]),
+    ] {
+        let scanner = listing(term).with_recognizer(Arc::new(Credulous(Label::Organization)));
+        let (_, copied) = anonymize(&scanner, "a.txt", content.as_bytes());
+        let copy = text(&copied);
+        assert!(stays.iter().all(|it| copy.contains(it)) && !copy.contains(term), "{copy}");
+    }
+}
+
+#[test]
+fn a_listed_name_goes_although_ocr_has_broken_its_words() {
+    let (_, copied) = anonymize(
+        &listing("The Harbor Software Foundation"),
+        "a.txt",
+        b"To the Harbor Softw are F oundation, with thanks.",
+    );
+    assert!(!text(&copied).contains("Harbor"), "{}", text(&copied));
+}
+
+#[test]
+fn a_name_in_the_alternative_text_of_a_picture_is_planned() {
+    let mut memo = parts(&super::case("engagement/Halvorsen Freight - WC memo (PR final).docx"));
+    let body = memo.get_mut("word/document.xml").unwrap();
+    let picture = r#"<w:p><w:r><w:drawing><wp:inline xmlns:wp="http://schemas.openxmlformats.org/drawingml/2006/wordprocessingDrawing"><wp:docPr id="90" name="Picture 1" descr="C:\Users\Hallie Zorvanta\Templates\logo.png"/></wp:inline></w:drawing></w:r></w:p>"#;
+    *body = String::from_utf8_lossy(body)
+        .replacen("<w:body>", &format!("<w:body>{picture}"), 1)
+        .into_bytes();
+    let plan = listing(CLIENT).plan(vec![File::of("a.docx", super::package(&memo))]);
+    assert!(plan.rows.iter().any(|row| row.value.contains("Zorvanta")), "{plan:#?}");
+}
+
+#[test]
+fn an_accepted_form_of_a_listed_name_gets_the_stand_in_of_that_name() {
+    let (scanner, memo) =
+        (listing(CLIENT), b"Brinewell Pumps Ltd makes pumps. We agreed with Brinewell.");
+    let files = || vec![File::of("a.txt", &memo[..])];
+    for form in ["Brine well", "B r i n e w e l l", "Brine well Pumps"] {
+        let mut plan = scanner.plan(files());
+        let before = super::passages::copy_and_check(&scanner, &mut plan, "a.txt", memo);
+        plan.rows.extend(
+            Plan::parse(format!("kind,value,action\nterm,{form},replace\n").as_bytes())
+                .unwrap()
+                .rows,
+        );
+        let mut plan = scanner.extend_plan(plan, files).unwrap();
+        assert_eq!(
+            text(&super::passages::copy_and_check(&scanner, &mut plan, "a.txt", memo)),
+            text(&before),
+            "{form}"
+        );
     }
 }

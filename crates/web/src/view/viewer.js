@@ -155,13 +155,18 @@ export class Viewer {
   /** @param {HTMLElement} content Its highlights get the look of the current decisions. */
   restyle(content = this.pane.element) {
     if (!content.isConnected) return;
+    /** @type {Element | undefined} */
+    let last;
     for (const highlight of content.querySelectorAll("[data-mark]")) {
       const mark = this.#markOf(highlight);
+      // On a PDF page, each word has a highlight of its own.
+      const runsOn = last !== undefined && this.#markOf(last) === mark && /\s$/.test(last.textContent ?? "");
+      last = highlight;
       const standIn = mark.isStandIn ? { style: "stand-in", title: say("view-is-stand-in"), pending: undefined } : undefined;
       const described = mark.row === undefined ? standIn : this.options.describeRow?.(mark.row);
       highlight.setAttribute("data-style", described?.style ?? mark.severity ?? "concealed");
       highlight.setAttribute("title", described?.title ?? nameOf(mark));
-      if (described?.pending) highlight.setAttribute("data-pending", described.pending);
+      if (described?.pending) highlight.setAttribute("data-pending", runsOn ? "" : described.pending);
       else highlight.removeAttribute("data-pending");
     }
     this.options.onContent?.(content);

@@ -27,6 +27,11 @@ pub fn is_part_name(name: &str) -> bool {
     FOLDERS.iter().any(|folder| name.starts_with(folder))
 }
 
+/// Whether a value is the address of one of the format's own schemas.
+pub fn is_schema(value: &str) -> bool {
+    ["http://schemas.", "urn:microsoft.com/", "urn:schemas-"].iter().any(|it| value.starts_with(it))
+}
+
 /// Whether an attribute's value has nothing but the format's own words, numbers, addresses and IDs.
 pub fn is_format_words(value: &str) -> bool {
     let is_own = |word: &str| {
@@ -38,9 +43,7 @@ pub fn is_format_words(value: &str) -> bool {
     value.starts_with(|c: char| c.is_ascii_lowercase())
         && !value.contains(' ')
         && value.contains(char::is_uppercase)
-        || ["http://schemas.", "urn:microsoft.com/", "urn:schemas-"]
-            .iter()
-            .any(|it| value.starts_with(it))
+        || is_schema(value)
         || value.split(|c: char| !c.is_alphabetic()).all(is_own)
 }
 
@@ -52,10 +55,16 @@ pub fn is_vocabulary(matched: &str, location: &Location) -> bool {
     {
         return true;
     }
-    // The year or the version in the address of a namespace.
+    // The year, the version or the maker in the address of a namespace or a type, and the maker in a font's name.
+    let field = location.field.as_deref().unwrap_or_default();
     let is_namespace =
-        location.field.as_deref().is_some_and(|it| it.starts_with("xmlns") || it == "uri");
-    if is_namespace && matched.len() <= 4 && !matched.contains(char::is_alphabetic) {
+        field.starts_with("xmlns") || ["uri", "Type", "ContentType"].contains(&field);
+    let is_maker =
+        ["microsoft", "microsoft.com", "microsoft-com"].contains(&matched.to_lowercase().as_str());
+    if is_maker && field == "typeface"
+        || is_namespace
+            && (is_maker || matched.len() <= 4 && !matched.contains(char::is_alphabetic))
+    {
         return true;
     }
     let is_markup = location.field.as_deref().is_some_and(|field| match location.channel {

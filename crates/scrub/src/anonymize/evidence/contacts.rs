@@ -12,6 +12,7 @@ use crate::anonymize::stand_in;
 use crate::anonymize::vocabulary::{is_public, registered};
 use crate::finding::{Category, Severity};
 use crate::read::escapes::unescaped;
+use crate::read::office::words::is_schema;
 use crate::search::What;
 
 /// Sites on which the first segment of a path names a person or an organization.
@@ -204,9 +205,10 @@ impl Reading<'_> {
         street.end +=
             TOWN_NAME.find(&self.text[street.end..]).filter(|_| has_code).map_or(0, |it| it.end());
         let rest = &self.text[street.end..self.text.floor_char_boundary(street.end + 160)];
-        // In a cell, a count before a few capitalized words looks like a house number.
-        let mut is_strong =
-            !self.is_part_of_cell(&street) || STREET_WORD.is_match(&self.text[street.clone()]);
+        // In a cell, a count or a year before a few capitalized words looks like a house number.
+        let runs_on = rest.strip_prefix(' ').is_some_and(|it| it.starts_with(char::is_uppercase));
+        let mut is_strong = !self.is_part_of_cell(&street)
+            || !runs_on && STREET_WORD.is_match(crate::fold::last_word(&self.text[street.clone()]));
         if let Some(found) = AFTER_STREET.captures(rest)
             && let Some(town) = found.name("town")
         {
@@ -375,6 +377,7 @@ impl Reading<'_> {
             let is_import = CODE_HOSTS.contains(&registered(&host).1) && path.is_some();
             let is_link = is_certain || is_common && (!self.is_source || is_import);
             if !is_link
+                || is_schema(link.get_match().as_str())
                 || stand_in::is_reserved_host(&host)
                 || self.text[..link.get_match().start()].ends_with('@')
             {
@@ -415,6 +418,12 @@ impl Reading<'_> {
             } else if CODE_HOSTS.contains(&site) && host == domain && !segments.is_empty() {
                 if self.is_source {
                     self.seen.accounts_in_code.insert(segment(0).to_owned());
+                }
+                if ["pull", "issues", "commit", "merge_requests", "pull-requests"]
+                    .iter()
+                    .any(|it| [segment(2), segment(3)].contains(it))
+                {
+                    self.seen.accounts_with_work.insert(segment(0).to_owned());
                 }
                 self.seen.accounts.insert((
                     segment(0).to_owned(),

@@ -442,7 +442,9 @@ impl Reading<'_> {
             // In a blank form, the next label follows where the name would.
             let is_label = self.text[..name.start].ends_with(['\n', '\t'])
                 && self.text[name.end..].starts_with(':');
-            if fold::is_title(words[0]) || is_label {
+            // In code, `(c)` is more often an argument.
+            let is_argument = self.is_source && cue[0].starts_with('(') && !cue[0].contains(' ');
+            if fold::is_title(words[0]) || is_label || is_argument {
                 continue;
             }
             let is_person = cue.name("signed").is_some()

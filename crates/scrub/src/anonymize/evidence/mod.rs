@@ -125,6 +125,8 @@ pub(super) struct Seen {
     pub(super) accounts: BTreeSet<(String, String)>,
     /// Those of them that source code refers to.
     pub(super) accounts_in_code: BTreeSet<String>,
+    /// Those with a link to a change or an issue.
+    pub(super) accounts_with_work: BTreeSet<String>,
     /// Segments of links' paths that are no ordinary words, each after its domain.
     pub(super) paths: BTreeSet<(String, String)>,
     /// Forms of the listed names, each with its kind and the name as it was listed.
@@ -220,6 +222,7 @@ impl Seen {
             *known = known.saturating_add(bytes);
         }
         self.accounts_in_code.extend(other.accounts_in_code);
+        self.accounts_with_work.extend(other.accounts_with_work);
         if self.paths.len() < WORDS_MAX {
             self.paths.extend(other.paths);
         }
@@ -344,9 +347,13 @@ impl<'t> Reading<'t> {
                 && written != key
                 && written.contains(' ')
                 && written.split(' ').any(|word| word.starts_with(char::is_lowercase));
+            // It would also leave `Acme Net work`, which OCR may have read.
+            let is_broken = super::forms::split(written).len() > super::forms::split(key).len();
             let (kind, form) = match named.is_inside {
                 true => (EntityKind::Term, written),
-                false if is_lowered || named.key.needs_term() => (EntityKind::Term, key),
+                false if is_lowered || is_broken || named.key.needs_term() => {
+                    (EntityKind::Term, key)
+                }
                 false => (EntityKind::Organization, key),
             };
             self.seen.named.insert((form.to_owned(), kind, named.key.party.clone()));
@@ -444,17 +451,16 @@ impl Scanner {
     /// The same for a part of a document. Its styles, settings and color profiles name nobody.
     pub(crate) fn observe_block(&self, block: &Block, hits: &[Hit], names: &[Hit]) {
         let Some(evidence) = &self.evidence else { return };
-        if block
-            .each()
-            .all(|(place, _)| matches!(place.channel, Channel::OtherPart | Channel::Metadata))
-        {
+        let is_copied =
+            block.each().any(|(place, text)| crate::received::is_shown(block, place, text));
+        let is_setting = |channel| matches!(channel, Channel::OtherPart | Channel::Metadata);
+        if !is_copied && block.each().all(|(place, _)| is_setting(place.channel)) {
             return;
         }
         let mut hits = [hits, names].concat();
         hits.sort_unstable();
         let mut reading = Reading::new(self, block.text(), &hits);
-        reading.is_copied =
-            block.each().any(|(place, text)| crate::received::is_shown(block, place, text));
+        reading.is_copied = is_copied;
         let seen = reading.read(Columns::of(block));
         evidence.with(|all| all.merge(seen));
     }

@@ -187,6 +187,13 @@ impl Reading<'_> {
             let last = &text[std::mem::replace(&mut previous, range.clone())];
             let shape = match token {
                 _ if token.starts_with(is_caseless) => Some(Group::Script),
+                // `nodeType` is code even in a comment or a string, but `eBay` is a name.
+                _ if self.is_source
+                    && !token.contains('-')
+                    && token.find(char::is_uppercase).is_some_and(|at| at > 1) =>
+                {
+                    None
+                }
                 _ if gap.ends_with('@') || token.contains('_') => Some(Group::Handle),
                 // A cell or a line with fewer than eight digits is an amount.
                 _ if token.len() < 8

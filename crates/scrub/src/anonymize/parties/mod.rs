@@ -208,10 +208,6 @@ impl<'s> Parties<'s> {
         self.add(Row { party: party.unwrap_or_default(), ..Row::new(kind, value) }, false);
     }
 
-    fn suggest_handle(&mut self, handle: &str) {
-        self.guesses.push(Row::new(EntityKind::Identifier, handle).listed_in(Group::Handle));
-    }
-
     /// The party that a name is another form of.
     fn party_of(&self, kind: EntityKind, name: &str) -> Option<&String> {
         let words = core(name);
@@ -325,8 +321,10 @@ impl<'s> Parties<'s> {
         let words = core(name);
         let is_cut = !words.iter().any(|word| self.vocabulary.is_rare(word))
             && self.rows.iter().rev().take(500).any(|row| row.value.ends_with(&end));
-        let is_listed = |at: usize| self.judge.is_listed(&words[at..].concat());
-        is_cut || (1..words.len()).any(is_listed)
+        let is_listed = |words: Vec<&str>| {
+            (1..words.len()).any(|at| self.judge.is_listed(&words[at..].concat()))
+        };
+        is_cut || is_listed(words) || is_listed(split(name))
     }
 
     /// The party whose name a domain, mailbox or handle is made of.
@@ -381,13 +379,16 @@ impl<'s> Parties<'s> {
             // Code needs the accounts of its dependencies, and its documentation links to them.
             let is_needed =
                 self.seen.accounts_in_code.contains(account) || !self.seen.imports.is_empty();
-            if self.covered.contains_key(&folded(account)) || self.vocabulary.is_ordinary(account) {
-                continue;
-            } else if party.is_some() || is_own {
+            // Other links to repositories are mostly to tools, and so is one whose account has its name.
+            let is_worked_on = self.seen.accounts_with_work.contains(account)
+                && !folded(account).starts_with(&folded(repository));
+            if (party.is_some()
+                || is_own
+                || is_worked_on && !is_needed && !vocabulary::is_public(account))
+                && !self.covered.contains_key(&folded(account))
+                && !self.vocabulary.is_ordinary(account)
+            {
                 self.add_to(party, EntityKind::Identifier, account);
-            } else if !is_needed && !vocabulary::is_public(account) {
-                // Most links to other people's repositories are to tools.
-                self.suggest_handle(account);
             }
         }
     }
@@ -399,13 +400,16 @@ impl<'s> Parties<'s> {
         let parties: HashMap<String, String> =
             going.map(|row| (row.value.clone(), row.party.clone())).collect();
         for (domain, segment) in &self.seen.paths {
-            if let Some(party) =
-                parties.get(domain).filter(|_| !self.covered.contains_key(&folded(segment)))
-            {
+            let is_known = |word: &str| self.covered.contains_key(&folded(word));
+            let is_planned = is_known(segment)
+                || split(segment).iter().all(|it| is_known(it) || crate::english::is_word(it));
+            if let Some(party) = parties.get(domain).filter(|_| !is_planned) {
                 // A word that the text also uses is the subject of a page, and no account.
                 let word = vocabulary::capitalized(segment);
                 match self.seen.rare.contains_key(&word) || self.seen.names.contains_key(&word) {
-                    true => self.suggest_handle(segment),
+                    true => self
+                        .guesses
+                        .push(Row::new(EntityKind::Identifier, segment).listed_in(Group::Handle)),
                     false => self.add_to(Some(party.clone()), EntityKind::Identifier, segment),
                 }
             }

@@ -80,9 +80,14 @@ impl Parties<'_> {
             let found = [EntityKind::Organization, EntityKind::Person]
                 .into_iter()
                 .find_map(|kind| Some((kind, self.party_of(kind, full)?.clone())));
-            if let Some((kind, party)) =
-                found.filter(|_| !vocabulary::is_public(short) && !is_form(short))
-            {
+            // `Acme Technical Project (ATP)` is something of the party's, and not the party.
+            let is_party =
+                |party: &str| core(full).len() <= core(party).len() || vocabulary::has_form(full);
+            if let Some((kind, party)) = found.filter(|(kind, party)| {
+                (*kind == EntityKind::Person || is_party(party))
+                    && !vocabulary::is_public(short)
+                    && !is_form(short)
+            }) {
                 self.add_to(Some(party), kind, short);
             }
         }
@@ -112,7 +117,7 @@ impl Parties<'_> {
                     && !self.vocabulary.is_common(first)
                     && !self.vocabulary.is_place(first)
                     && !vocabulary::is_public(first)
-                    && (self.judge.is_listed(&row.value) || !self.judge.is_used_as_word(first));
+                    && !self.judge.is_used_as_word(first);
                 is_name.then(|| (row.party.clone(), first.to_owned()))
             })
             .collect();

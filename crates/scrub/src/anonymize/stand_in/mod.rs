@@ -332,6 +332,13 @@ impl<'l> StandIns<'l> {
         })
     }
 
+    /// The stand-in of a word or an organization that has the same letters as a term.
+    fn known_name(&self, term: &str) -> Option<String> {
+        let key = folded(term);
+        let own = self.organizations.iter().filter(|(name, _)| folded(&core(name).concat()) == key);
+        self.words.get(&key).cloned().or_else(|| own.map(|(_, with)| core(with).join(" ")).min())
+    }
+
     fn of(&mut self, row: &Row) -> String {
         let value = row.value.as_str();
         match row.kind {
@@ -342,6 +349,8 @@ impl<'l> StandIns<'l> {
             _ if row.quoted_as() == Some(Group::Amount) => rewrite(value, |_, word| {
                 if word.contains(char::is_numeric) { self.digits(word) } else { word.to_owned() }
             }),
+            // `Brine well` also matches `Brinewell`, which must keep its stand-in.
+            EntityKind::Term if let Some(known) = self.known_name(value) => known,
             EntityKind::Person => self.person(value),
             EntityKind::Organization | EntityKind::Place | EntityKind::Term => {
                 self.organization(value)

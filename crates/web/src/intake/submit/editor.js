@@ -13,7 +13,7 @@ import { card, colors, describe, list } from "./panel.js";
 import { addBox, addTexts, folded, history, isGraphic, isUndecided, newRow, parties, undo } from "./plan.js";
 import { makeCopies, names } from "./prepare.js";
 import { earlierPassages, showReadings } from "./reader.js";
-import { current, idOf, inputs, keyOf, searchKey } from "./state.js";
+import { current, fileOf, idOf, inputs, keyOf, searchKey } from "./state.js";
 import { showTask } from "./task.js";
 
 export { Unavailable, warmUp } from "./engine.js";
@@ -78,9 +78,10 @@ function showFile() {
   if (key === opened.key && version === opened.version) return opened.loaded;
   const file = showsCopy ? copy && { name: copy.path, file: copy.file } : original;
   const head = { ...names(), isCopy: showsCopy };
+  const isHere = (/** @type {Row} */ row) => ["", original.name.trim()].includes(fileOf(row));
   /** @type {import("../../view/pixels.js").Source} */
   const source = {
-    ask: (render) => run("view", { ...head, render, plan: { rows: render.length > 0 ? [] : draft.rows } }, file ? [file] : []),
+    ask: (render) => run("view", { ...head, render, plan: { rows: render.length > 0 ? [] : draft.rows.filter(isHere) } }, file ? [file] : []),
     pagesAtOnce: isOnDevice() ? 1 : PAGES_PER_UPLOAD,
   };
   const isSameFile = key === opened.key;
@@ -133,7 +134,7 @@ export function show() {
   // The page lists the contractor and their employer by itself, and those need not occur.
   const own = `${start.signer} ${draft.replies.party?.[0] === "client" ? "" : partyName(draft.replies)}`;
   const notFound = stored.prepared?.notFound?.filter((name) => !own.includes(name)) ?? [];
-  Object.assign(at("not-found"), { hidden: notFound.length === 0, textContent: say("view-not-found", notFound.join(", ")) });
+  Object.assign(at("not-found"), { hidden: notFound.length === 0, textContent: say("view-names-not-found", notFound.join(", ")) });
   showPanel();
   showTask();
   showReadings();
@@ -151,7 +152,7 @@ export function choose(value) {
 /** @param {Row[]} party Scrolls to its next occurrence, in this file or another. */
 async function reveal(party) {
   const values = new Set(party.map(idOf));
-  const [{ kind, value, context, place }] = party;
+  const [{ kind, value, context }] = party;
   const isWanted = (/** @type {import("../../view/model.js").Mark} */ { row = "" }) => values.has(row) || (kind === "area" && row !== "" && value.startsWith(row));
   await showFile();
   if (kind !== "area" && (await viewer.reveal(isWanted, false))) return;
@@ -160,7 +161,7 @@ async function reveal(party) {
   const holders = new Set(stored.prepared?.files.filter(({ remains }) => remains?.values.some((id) => values.has(id))).map(({ original }) => original));
   const from = viewer.files.selectedIndex + 1;
   const next = [...files.slice(from), ...files.slice(0, from)].find((file) => {
-    return kind === "area" ? context === keyOf(file) : places.has(file.name) || holders.has(keyOf(file)) || place?.startsWith(`${file.name} |`) || (kind === "image" && context.startsWith(file.name));
+    return kind === "area" ? context === keyOf(file) : places.has(file.name) || holders.has(keyOf(file)) || fileOf(party[0]) === file.name.trim() || (kind === "image" && context.startsWith(file.name));
   });
   if (next) viewer.files.selectedIndex = files.indexOf(next);
   await showFile();

@@ -5,7 +5,7 @@ import { SHOWN, appendSome } from "./dom.js";
 import { stored } from "./draft.js";
 import { placeLines } from "./findings.js";
 import { decide, isFact, isGraphic, isName, isUndecided, merge, remove, rename, separate } from "./plan.js";
-import { idOf } from "./state.js";
+import { fileOf, idOf } from "./state.js";
 
 /** @typedef {import("./state.js").Row} Row */
 
@@ -75,7 +75,7 @@ function around({ value, context }) {
 function hintOf(rows) {
   const [row] = rows;
   if (row.column) return `${say("view-column-values", rows.length)} ${rows.slice(0, EXAMPLES).map(nameOf).join(", ")}`;
-  return row.kind === "passage" ? `→ ${row.stand_in || "[omitted]"}` : around(row);
+  return row.kind === "passage" ? `→ ${row.stand_in || "[omitted]"}${fileOf(row) && ` (${fileOf(row)})`}` : around(row);
 }
 
 /** @returns {HTMLElement} What the colors of the highlights mean. */

@@ -69,6 +69,8 @@ export const keyOf = ({ part, name }) => `${part}/${name}`;
 /** @param {Row} row As `Row::id` in the anonymizer. */
 export const idOf = ({ kind, value, place = "" }) => (kind === "passage" ? `${value}\n${place}` : value);
 export const title = () => draft.replies.title?.[0] ?? "";
+/** @param {Row} row The name of the original in which a passage was quoted; empty if it applies to all. */
+export const fileOf = ({ place = "" }) => place.replace(/\|[^|]*\|[^|]*$/, "").trim();
 
 /** @returns {string} The typed names, each under the heading of its role. */
 export function denyList() {
