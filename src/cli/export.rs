@@ -59,6 +59,10 @@ pub struct Arguments {
     /// otherwise legal].
     #[arg(long, value_name = "READER", visible_alias = "for")]
     redact_for: Option<String>,
+    /// With --case and --for claimant: the compact package, with only the public statuses of each submission. It is small enough
+    /// to send, and needs its own verify.html or Attestry 0.1.4.
+    #[arg(long, requires = "case", conflicts_with = "natives")]
+    compact: bool,
     /// Export as of this log size, as given in an earlier audit pack [default: the latest].
     #[arg(long, value_name = "SIZE")]
     at: Option<u64>,
@@ -87,6 +91,11 @@ impl Arguments {
 }
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
+    if arguments.compact && arguments.reader() != CLAIMANT {
+        return Err(Failure::usage(
+            "only the claimant's package has a compact form; add --for claimant",
+        ));
+    }
     let out = &arguments.out;
     let pack = super::new_file::NewFile::at(out)?;
     let is_shown_all = Reader::parse(arguments.reader()).is_some_and(Reader::is_shown_all);
@@ -116,7 +125,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
                 bar.set_position(arrived);
             };
             let bytes = client
-                .combined_pack_with(arguments.at.is_none(), format, &request, pack.as_file(), show)
+                .combined_pack_with(
+                    (arguments.at.is_none(), arguments.compact),
+                    format,
+                    &request,
+                    pack.as_file(),
+                    show,
+                )
                 .await;
             bar.finish_and_clear();
             bytes?
@@ -135,6 +150,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     })?;
     let has_matter = zip::ZipArchive::new(pack.as_file())
         .is_ok_and(|it| it.index_for_name("matter/response.pdf").is_some());
+    let is_full = zip::ZipArchive::new(pack.as_file())
+        .is_ok_and(|it| it.index_for_name(attestry_proof::pack::LOAD_FILE).is_some());
+    if arguments.compact && is_full {
+        return Err(Failure::refused(
+            "this service is too old to offer --compact; export the package without it",
+        ));
+    }
     let unreadable = zip::ZipArchive::new(pack.as_file()).ok().and_then(|mut it| {
         std::io::read_to_string(it.by_name(attestry_export::combined::UNREADABLE).ok()?).ok()
     });
@@ -172,7 +194,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             Feature::EarlierVersions.since()
         ));
     }
-    if arguments.subjects.len() != 1 && !format.supports(Feature::CombinedPacks) {
+    if arguments.compact {
+        output.line("  the claimant can verify it with the verify.html inside it, or with Attestry 0.1.4 or later");
+    } else if arguments.subjects.len() != 1 && !format.supports(Feature::CombinedPacks) {
         output.line(format_args!(
             "  the tools of format version {format} verify only the pack of a single submission, so this one needs later tools"
         ));

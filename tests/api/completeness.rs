@@ -28,7 +28,7 @@ use crate::api::{
 type Files = BTreeMap<String, Vec<u8>>;
 
 /// Writes the trust policy, and the state that `attestry sync` would.
-async fn sync(scene: &Scene) {
+pub async fn sync(scene: &Scene) {
     let Scene { server, first, .. } = scene;
     let log = server.service.log();
     let trust = format!("log {}\nquorum none\n", log.verifier_key());

@@ -113,7 +113,7 @@ async fn page(server: &Server, by: &Member, path: &str) -> String {
         .unwrap()
 }
 
-async fn uphold(scene: &Scene, case: Uuid, lines: &[String]) {
+pub async fn uphold(scene: &Scene, case: Uuid, lines: &[String]) {
     let (server, officer) = (&scene.server, &scene.first);
     let list = server.case_list(officer, case, lines).await;
     for step in [

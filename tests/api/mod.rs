@@ -14,7 +14,7 @@ mod certificates;
 mod clause_versions;
 mod clearance;
 pub mod clock;
-mod completeness;
+pub mod completeness;
 mod decisions;
 mod description;
 mod drafts;

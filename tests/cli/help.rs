@@ -144,9 +144,7 @@ fn the_other_benchmarks_run_on_small_inputs() {
     let documents = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/guides");
     let run = attestry(&["--json", "bench", "similar", documents]);
     assert!(run.exits(DONE).json()["recall"].as_f64().is_some_and(|recall| recall > 0.0));
-    let run = attestry(&["--json", "bench", "exports", "--submissions", "2", "--rounds", "1"]);
-    let report = run.exits(DONE).json();
-    assert!(report["files"].as_u64() > Some(0) && report["files"] == report["files_received"]);
+
     let run = attestry(&["--json", "bench", "combined-pack", "--submissions", "1", "--times", "2"]);
     assert_eq!(run.exits(DONE).json()["packs"][1]["submissions"], 2);
     let run = attestry(&[

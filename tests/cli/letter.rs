@@ -87,6 +87,12 @@ fn a_letter_leads_to_an_erasure_a_package_and_a_dated_status() {
     run(&["export", "--case", case, "--for", "claimant", "--out", &package]);
     assert_eq!(unzipped(&fs::read(&package).unwrap())["matter/documents/1-letter.pdf"], letter());
     crate::cli::page::judged(&package, &scene.trust()).verified();
+    let compact = scene.at("compact.zip");
+    scene
+        .run("lena", &["export", "--case", case, "--compact", "--out", &compact])
+        .exits(crate::cli::support::USAGE);
+    run(&["export", "--case", case, "--for", "claimant", "--compact", "--out", &compact]);
+    crate::cli::page::judged(&compact, &scene.trust()).shows("erased");
 
     assert_eq!(run(&["status", &id, "--proof", &proof])["status"], "erased");
     let trust = scene.trust();
@@ -97,6 +103,8 @@ fn a_letter_leads_to_an_erasure_a_package_and_a_dated_status() {
     verify(&[&package]).exits(REFUSED);
     run(&["sync", "--state", &state]);
     verify(&[&package, &proof, "--status", &state]).exits(DONE);
+    let proven = &verify(&[&compact, "--status", &state]).exits(DONE).json()["pack_statuses"][0];
+    assert!(proven["current_up_to"].is_u64() && proven["changed_since"] == 0, "{proven}");
     let mut stale =
         attestry_verify::follow::Follower::read(fs::File::open(&state).unwrap()).unwrap();
     stale.set_current_at(chrono::Utc::now().timestamp() - 40 * 86_400);

@@ -1,5 +1,6 @@
 //! `attestry release`: made by a running service, taken along, and verified with no network.
 
+mod faults;
 mod handed_over;
 
 use std::{

@@ -175,6 +175,15 @@ impl ServiceProcess {
         processor_seconds_of(&stat)
     }
 
+    /// How many SQL statements it has run; 0 if it does not count them.
+    pub(super) async fn sql_statements(&self) -> Result<f64, Failure> {
+        let metrics = attestry_client::Client::new(self.url())?.get_bytes("/metrics").await?;
+        let metrics = String::from_utf8_lossy(&metrics);
+        let count =
+            metrics.lines().find_map(|it| it.strip_prefix("attestry_sql_statements_total "));
+        Ok(count.and_then(|it| it.parse().ok()).unwrap_or_default())
+    }
+
     /// Waits for background work, which would compete with a measurement.
     pub(super) async fn wait_until_idle(&self) {
         const BUSY_SECONDS_MAX: f64 = 0.3;

@@ -124,6 +124,15 @@ impl Corpus {
         ))
     }
 
+    /// Enrolls a consumer, and returns the options with which a command runs as that member.
+    pub(super) async fn enroll_lab(&self) -> Result<[String; 6], Failure> {
+        let ((enroller, admin), key) = (self.admin().await?, self.directory.path().join("lab.pem"));
+        let lab = enroller.member(&admin, "consumer", "lab").await?;
+        file::write(&key, lab.signer()?, None, &OsEntropy).map_err(Failure::service)?;
+        let (key, trust) = (key.to_string_lossy(), self.trust.to_string_lossy());
+        Ok(["--server", self.service.url(), "--key", &key, "--trust", &trust].map(str::to_owned))
+    }
+
     /// Waits for background work, such as indexing after an upgrade.
     pub(super) async fn settle(&self, officer: &Client) -> Result<(), Failure> {
         wait_for_index(officer, Duration::MAX).await?;

@@ -1,11 +1,11 @@
-//! `attestry bench exports`: several exports into one directory at once, compared with a single one.
+//! `attestry bench exports`: several exports into one directory at once, compared with a single one and with a plain file server.
 
-use std::{fs, path::Path, process::ExitCode, thread, time::Instant};
+use std::{fs, process::ExitCode, thread, time::Instant};
 
 use attestry_client::failure::Failure;
-use attestry_platform::{entropy::OsEntropy, keys::file};
 use attestry_terminal::{Output, block_on};
 use serde::Serialize;
+use tempfile::TempDir;
 
 use super::{
     child::run_command,
@@ -25,6 +25,9 @@ pub struct Arguments {
     /// Number of interleaved rounds. The median is reported.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..))]
     rounds: u32,
+    /// Also time the same files from a plain file server, with curl, tar and sha256sum.
+    #[arg(long)]
+    plain: bool,
     #[command(flatten)]
     corpus: CorpusOptions,
 }
@@ -36,6 +39,10 @@ struct Report {
     one_seconds: f64,
     together_seconds: f64,
     ratio: f64,
+    plain_seconds: Option<f64>,
+    /// The service's, during one export; 0 if it does not count them.
+    sql_statements_per_submission: f64,
+    service_memory_peak_bytes: Option<u64>,
     files: u64,
     /// The most that the exports of one round received together.
     files_received: u64,
@@ -48,20 +55,28 @@ struct Report {
 /// A service that does not start or refuses, or an export that fails.
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let corpus = arguments.corpus.open(arguments.submissions)?;
-    let key = corpus.directory.path().join("lab.pem");
-    block_on(async {
+    let caller = block_on(async {
         let (enroller, admin) = corpus.admin().await?;
         let officer = enroller.member(&admin, "legal", "lena").await?.for_purpose("legal");
         corpus.settle(&officer).await?;
-        let lab = enroller.member(&admin, "consumer", "lab").await?;
-        file::write(&key, lab.signer()?, None, &OsEntropy).map_err(Failure::service)
+        corpus.enroll_lab().await
     })?;
     let (mut one, mut together, mut files, mut files_received) = (Vec::new(), Vec::new(), 0, 0);
+    let (mut plain, mut statements) = (Vec::new(), Vec::new());
     for _ in 0..arguments.rounds {
-        let (seconds, received) = export(&corpus, &key, 1)?;
+        let before = block_on(corpus.service.sql_statements())?;
+        let (seconds, received, folder) = export(&corpus, &caller, 1)?;
+        statements.push(
+            (block_on(corpus.service.sql_statements())? - before)
+                / f64::from(arguments.submissions),
+        );
         one.push(seconds);
         files = received;
-        let (seconds, received) = export(&corpus, &key, arguments.at_once)?;
+        if arguments.plain {
+            plain.push(super::plain::seconds_for(&folder.path().join("release"), folder.path())?);
+        }
+        drop(folder);
+        let (seconds, received, _) = export(&corpus, &caller, arguments.at_once)?;
         together.push(seconds);
         files_received = files_received.max(received);
     }
@@ -72,12 +87,20 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         one_seconds,
         together_seconds,
         ratio: together_seconds / one_seconds,
+        plain_seconds: arguments.plain.then(|| median(plain)),
+        sql_statements_per_submission: median(statements),
+        service_memory_peak_bytes: corpus.service.memory_peak_bytes(),
         files,
         files_received,
         machine: Machine::this(),
     };
     output.heading(format_args!("{} submissions, {files} files", report.submissions));
     output.row("one export, s", one_seconds, 2);
+    output.row("SQL statements for each submission", report.sql_statements_per_submission, 1);
+    if let Some(seconds) = report.plain_seconds {
+        output.row("plain file server, s", seconds, 2);
+        output.row("one export, as a multiple of that", one_seconds / seconds, 2);
+    }
     output.row(&format!("{} exports at once, s", report.at_once), together_seconds, 2);
     output.row("ratio", report.ratio, 2);
     output.row("files that they received together", files_received, 0);
@@ -85,12 +108,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     Ok(ExitCode::SUCCESS)
 }
 
-/// Runs `count` exports into one new directory. Returns the seconds until the last has ended, and the files received.
-fn export(corpus: &Corpus, key: &Path, count: u32) -> Result<(f64, u64), Failure> {
+/// Runs `count` exports into one new directory. Returns the seconds until the last has ended, the files received, and the
+/// folder that has the directory as `release`.
+fn export(corpus: &Corpus, caller: &[String], count: u32) -> Result<(f64, u64, TempDir), Failure> {
     let folder = tempfile::tempdir_in(corpus.directory.path()).map_err(Failure::service)?;
-    let (key, trust) = (key.to_string_lossy(), corpus.trust.to_string_lossy());
+
     let export = ["release", "export", "main", &corpus.contents.release, "../release"];
-    let caller = ["--server", corpus.service.url(), "--key", &key, "--trust", &trust];
+    let caller = Vec::from_iter(caller.iter().map(String::as_str));
     let run = |rank: u32| {
         let own = folder.path().join(rank.to_string());
         fs::create_dir(&own).map_err(Failure::service)?;
@@ -105,5 +129,5 @@ fn export(corpus: &Corpus, key: &Path, count: u32) -> Result<(f64, u64), Failure
             .map(|rank| rank.join().map_err(|_| Failure::service("an export panicked"))?);
         ended.sum::<Result<u64, Failure>>()
     })?;
-    Ok((started.elapsed().as_secs_f64(), received))
+    Ok((started.elapsed().as_secs_f64(), received, folder))
 }

@@ -25,6 +25,7 @@ mod monitor;
 mod office;
 mod offline;
 mod pack;
+mod plain;
 mod queue;
 mod quotas;
 mod receipts;

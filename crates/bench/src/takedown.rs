@@ -1,6 +1,8 @@
 //! `attestry bench takedown`: chain-of-custody queries in a large log, and bulk erasure in one
 //! case.
 
+mod whole;
+
 use std::{
     path::Path,
     process::ExitCode,
@@ -51,6 +53,9 @@ pub struct Arguments {
     /// Number of sequential chain-of-custody requests.
     #[arg(long, default_value_t = 5_000, value_parser = clap::value_parser!(u32).range(1..))]
     queries: u32,
+    /// Instead, time each step of a case with its background work, after a lab has downloaded the submissions.
+    #[arg(long, conflicts_with_all = ["entries", "queries"])]
+    whole: bool,
     #[command(flatten)]
     corpus: CorpusOptions,
 }
@@ -76,6 +81,12 @@ struct Report {
 /// A service that does not start or refuses.
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let corpus = arguments.corpus.open(arguments.submissions)?;
+    if arguments.whole {
+        let report = block_on(whole::measure(&corpus, arguments.corpus.urgent))?;
+        corpus.service.stop()?;
+        report.print(output);
+        return Ok(ExitCode::SUCCESS);
+    }
     let report = block_on(measure(arguments, &corpus))?;
     corpus.service.stop()?;
     output.heading(format_args!("{} entries", report.entries));
@@ -170,21 +181,28 @@ impl Officers {
 
     /// Takes a new case up to the second officer's approval.
     async fn approve(&self, submissions: &[Uuid]) -> Result<Uuid, Failure> {
+        let (case, lines) = (self.open().await?, submissions.iter().map(Uuid::to_string).collect());
+        self.step(case, (CaseState::Triaged, "content-identified"), lines).await?;
+        self.step(case, (CaseState::Quarantined, "content-locked"), vec![]).await?;
+        self.uphold(case).await.map(|()| case)
+    }
+
+    async fn open(&self) -> Result<Uuid, Failure> {
         let (ground, received) = ("gdpr-erasure".to_owned(), "A letter.".to_owned());
         let letter = OpenCaseRequest { ground, received, ..OpenCaseRequest::default() };
         let case = self.first.open_case(&letter).await?;
-        self.wait_for_state(case, CaseState::Acknowledged).await?;
-        let lines = submissions.iter().map(Uuid::to_string).collect();
-        self.step(case, (CaseState::Triaged, "content-identified"), lines).await?;
-        self.step(case, (CaseState::Quarantined, "content-locked"), vec![]).await?;
+        self.wait_for_state(case, &[CaseState::Acknowledged]).await.map(|()| case)
+    }
+
+    /// Takes a quarantined case up to the second officer's approval.
+    async fn uphold(&self, case: Uuid) -> Result<(), Failure> {
         self.step(case, (CaseState::Reviewing, "review-begun"), vec![]).await?;
         self.step(case, (CaseState::Upheld, "erasure-due"), vec![]).await?;
         let agreement = case_approval(&self.second.case(case).await?, None)?;
-        self.sign_and_register(&self.second, case, agreement).await?;
-        Ok(case)
+        self.sign_and_register(&self.second, case, agreement).await
     }
 
-    /// The time from the erasure order until the case is closed.
+    /// The time from the erasure order until the case is closed, or waits for recipients.
     async fn order(&self, case: Uuid) -> Result<Duration, Failure> {
         let step =
             self.draft_step(case, (CaseState::Remediating, "erasure-approved"), vec![]).await?;
@@ -192,7 +210,9 @@ impl Officers {
         // The officer's client then waits for a checkpoint, which is not part of the erasure.
         let ordering = self.sign_and_register(&self.first, case, step);
         let closing = async {
-            self.wait_for_state(case, CaseState::Closed).await.map(|()| started.elapsed())
+            self.wait_for_state(case, &[CaseState::Propagating, CaseState::Closed])
+                .await
+                .map(|()| started.elapsed())
         };
         let ((), elapsed) = tokio::try_join!(ordering, closing)?;
         Ok(elapsed)
@@ -238,12 +258,15 @@ impl Officers {
         register(client, Subject::Submission(case), &payload, &self.scratch).await.map(drop)
     }
 
-    async fn wait_for_state(&self, case: Uuid, state: CaseState) -> Result<(), Failure> {
+    async fn wait_for_state(&self, case: Uuid, states: &[CaseState]) -> Result<(), Failure> {
         let started = Instant::now();
         loop {
             // Poll the list, because fetching one case also loads all its submissions.
             let cases = self.first.cases().await?;
-            if cases.iter().any(|it| it.id == case && it.state == state.as_str()) {
+            if cases
+                .iter()
+                .any(|it| it.id == case && states.iter().any(|state| it.state == state.as_str()))
+            {
                 return Ok(());
             }
             tokio::time::sleep((started.elapsed() / 50).clamp(POLL_INTERVAL[0], POLL_INTERVAL[1]))

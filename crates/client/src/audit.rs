@@ -43,26 +43,30 @@ impl Client {
         file: &File,
         progress: impl FnMut(u64, u64),
     ) -> Result<u64, Failure> {
-        self.combined_pack_with(request.at.is_none(), format, request, file, progress).await
+        self.combined_pack_with((request.at.is_none(), false), format, request, file, progress)
+            .await
     }
 
-    /// The same, and says whether the pack of a case is to have the whole matter.
+    /// The same, and says whether the pack of a case is to have the whole matter, and whether it is to be compact.
     ///
     /// # Errors
     /// As [`Self::pack`].
     #[doc(hidden)]
     pub async fn combined_pack_with(
         &self,
-        matter: bool,
+        (matter, is_compact): (bool, bool),
         format: FormatVersion,
         request: &CombinedPackRequest,
         file: &File,
         mut progress: impl FnMut(u64, u64),
     ) -> Result<u64, Failure> {
-        /// The start of each member's index.
-        const MARK: &[u8] = b"\"attestry/pack/v1\",\n";
+        // What each member has once, or first.
+        let (mark, compact): (&[u8], _) = match is_compact {
+            true => (b"\0submissions/", "&compact=true"),
+            false => (b"\"attestry/pack/v1\",\n", ""),
+        };
         let path = format!(
-            "/api/v1/packs?format_version={format}&matter={matter}{}",
+            "/api/v1/packs?format_version={format}&matter={matter}{compact}{}",
             self.stated_purpose('&')
         );
         let body = serde_json::to_vec(request).map_err(Failure::usage)?;
@@ -73,9 +77,9 @@ impl Client {
         let total: u64 = total.and_then(|it| it.parse().ok()).unwrap_or_default();
         let (mut arrived, mut window) = (0, Vec::new());
         let count = |piece: &[u8]| {
-            window.drain(..window.len().saturating_sub(MARK.len() - 1));
+            window.drain(..window.len().saturating_sub(mark.len() - 1));
             window.extend_from_slice(piece);
-            arrived += memchr::memmem::find_iter(&window, MARK).count() as u64;
+            arrived += memchr::memmem::find_iter(&window, mark).count() as u64;
             progress(arrived.min(total), total);
         };
         save(answer, file, count).await

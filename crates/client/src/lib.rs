@@ -7,6 +7,7 @@ mod attestations;
 mod audit;
 mod clearance;
 mod decisions;
+mod evidence;
 pub mod failure;
 mod files;
 mod identity;

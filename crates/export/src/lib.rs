@@ -10,6 +10,8 @@ pub mod card;
 pub mod certificate;
 #[doc(hidden)]
 pub mod combined;
+#[doc(hidden)]
+pub mod compact;
 pub mod croissant;
 #[doc(hidden)]
 pub mod declaration;

@@ -14,5 +14,7 @@ pub mod opaque;
 pub mod outbound;
 pub mod settings;
 pub mod thread;
+#[doc(hidden)]
+pub mod unsynced;
 
 pub use attestry_proof::litter;

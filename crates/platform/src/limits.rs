@@ -3,6 +3,9 @@
 /// Most events of one answer.
 pub const CUSTODY_EVENTS_MAX: u32 = 1000;
 
+/// Most transparent statements, or published payloads, in one request.
+pub const STATEMENTS_ASKED_MAX: usize = 64;
+
 /// Furthest accepted claim of a future time: clocks differ.
 pub const ISSUED_AT_AHEAD_MAX_S: i64 = 5 * 60;
 

@@ -1,5 +1,7 @@
 //! Combined packs: the index and its signature, then each member as a pack of its own, a few at a time.
 
+mod compact;
+
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{BufRead as _, BufReader, Read as _};
@@ -15,15 +17,17 @@ use attestry_proof::payload::fields::{Digest, SubmissionId};
 use serde::Serialize;
 use zip::ZipArchive;
 
+pub(crate) use self::compact::PackStatuses;
 use crate::arguments::InputError;
 use crate::checkpoints::Judged;
 use crate::digest::ContentHasher;
+use crate::follow::Follower;
 use crate::input::Inputs;
 use crate::packs::{GivenPack, PackProblem, check_signature};
 use crate::pool;
 use crate::release::Progress;
 use crate::report::Report;
-use crate::verdict::Verdict;
+use crate::verdict::{StatementVerdict, Verdict};
 use crate::verifier::Verifier;
 
 /// Members in memory at once, unless they reach [`BATCH_BYTES`] first.
@@ -78,11 +82,46 @@ pub struct CombinedReport {
     pub failures: Vec<(SubmissionId, String)>,
 }
 
+/// The report on one member, and the verdict on each of its statements, by name.
+pub(crate) type MemberReport = (Report, Vec<(String, StatementVerdict)>);
 /// Judges the inputs of one member.
-pub(crate) type Examine<'a> = &'a (dyn Fn(Inputs) -> Result<Report, InputError> + Sync);
+pub(crate) type Examine<'a> = &'a (dyn Fn(Inputs) -> Result<MemberReport, InputError> + Sync);
+
+type Archive = ZipArchive<BufReader<File>>;
 
 /// A verdict other than `verified`, its code and its reason.
 struct Problem(Verdict, &'static str, String);
+
+/// The worst problem of the members so far.
+#[derive(Default)]
+struct Failures(Option<Problem>);
+
+impl Failures {
+    /// Passes on what a member proved, or reports why it failed.
+    fn note<T>(
+        &mut self,
+        id: SubmissionId,
+        checked: Result<T, Problem>,
+        report: &mut CombinedReport,
+    ) -> Option<T> {
+        let Problem(verdict, code, reason) = match checked {
+            Ok(member) => return Some(member),
+            Err(problem) => problem,
+        };
+        report.failed += 1;
+        if self.0.as_ref().is_none_or(|worst| verdict > worst.0) {
+            self.0 = Some(Problem(verdict, code, format!("submission {id}: {reason}")));
+        }
+        if report.failures.len() < FAILURES_MAX {
+            report.failures.push((id, reason));
+        }
+        None
+    }
+
+    fn into_result(self) -> Result<(), Problem> {
+        self.0.map_or(Ok(()), Err)
+    }
+}
 
 /// What is kept of a member that verified.
 struct Member {
@@ -120,10 +159,10 @@ impl GivenCombined {
     /// `verifier` has judged the pack's own statements.
     pub(crate) fn judge(
         &self,
-        verifier: &Verifier,
+        (verifier, state): (&Verifier, Option<&Follower>),
         examine: Examine<'_>,
         (jobs, progress): (NonZeroUsize, &Progress),
-    ) -> CombinedReport {
+    ) -> (CombinedReport, Option<PackStatuses>) {
         let mut report = CombinedReport {
             file: self.name.clone(),
             verdict: Verdict::Verified,
@@ -143,13 +182,34 @@ impl GivenCombined {
         let checked = self.index(verifier).and_then(|index| {
             (report.scope, report.subject) = (Some(index.scope), index.subject);
             (report.size, report.reader) = (index.size, Some(index.reader));
-            self.check_members(&index, examine, (jobs, progress), &mut report)
+            report.submissions = index.members().count();
+            progress.begin(report.submissions as u64);
+            match index.is_compact() {
+                true => self
+                    .check_statuses(
+                        &index,
+                        (verifier, state),
+                        examine,
+                        (jobs, progress),
+                        &mut report,
+                    )
+                    .map(Some),
+                false => self
+                    .check_members(&index, examine, (jobs, progress), &mut report)
+                    .map(|()| None),
+            }
         });
-        if let Err(Problem(verdict, code, fault)) = checked {
+        let statuses = checked.unwrap_or_else(|Problem(verdict, code, fault)| {
             (report.verdict, report.code, report.fault) = (verdict, Some(code), Some(fault));
             report.complete_up_to = None;
-        }
-        report
+            None
+        });
+        (report, statuses)
+    }
+
+    fn open(&self) -> Result<Archive, Problem> {
+        let file = File::open(&self.path).map_err(|error| unreadable(&self.name, &error))?;
+        ZipArchive::new(BufReader::new(file)).map_err(|error| unreadable(&self.name, &error))
     }
 
     /// The index, if it is the service's and names exactly these files and a trusted checkpoint.
@@ -188,22 +248,12 @@ impl GivenCombined {
         (jobs, progress): (NonZeroUsize, &Progress),
         report: &mut CombinedReport,
     ) -> Result<(), Problem> {
-        let file = File::open(&self.path).map_err(|error| unreadable(&self.name, &error))?;
-        let mut archive = ZipArchive::new(BufReader::new(file))
-            .map_err(|error| unreadable(&self.name, &error))?;
-        report.submissions = index.members().count();
-        progress.begin(report.submissions as u64);
+        let mut archive = self.open()?;
         let mut load_file = ContentHasher::default();
         load_file.update(combined::load_file_header().as_bytes());
-        let (mut members, mut natives) = (index.members().peekable(), 0);
-        let (mut worst, mut complete) = (None::<Problem>, Vec::new());
-        while members.peek().is_some() && !progress.is_cancelled() {
-            let (mut batch, mut bytes) = (Vec::new(), 0);
-            while batch.len() < BATCH && bytes < BATCH_BYTES {
-                let Some((id, file)) = members.next() else { break };
-                batch.push((id, read_member(&mut archive, file)?));
-                bytes += file.size;
-            }
+        let (mut natives, mut failures, mut complete) = (0, Failures::default(), Vec::new());
+        for batch in batches(&mut archive, index, progress) {
+            let batch = batch?;
             let check = |(id, bytes): &(SubmissionId, Vec<u8>)| {
                 let checked = self.check_member(index, *id, bytes, examine);
                 progress.member();
@@ -211,30 +261,15 @@ impl GivenCombined {
                 checked
             };
             for ((id, _), checked) in batch.iter().zip(pool::map(jobs, &batch, check)) {
-                match checked {
-                    Ok(member) => {
-                        report.statements += member.statements;
-                        report.withdrawals += member.withdrawals;
-                        natives += member.natives;
-                        complete.push(member.complete_up_to);
-                        load_file.update(member.load_lines.as_bytes());
-                    }
-                    Err(Problem(verdict, code, reason)) => {
-                        report.failed += 1;
-                        if worst.as_ref().is_none_or(|worst| verdict > worst.0) {
-                            let fault = format!("submission {id}: {reason}");
-                            worst = Some(Problem(verdict, code, fault));
-                        }
-                        if report.failures.len() < FAILURES_MAX {
-                            report.failures.push((*id, reason));
-                        }
-                    }
-                }
+                let Some(member) = failures.note(*id, checked, report) else { continue };
+                report.statements += member.statements;
+                report.withdrawals += member.withdrawals;
+                natives += member.natives;
+                complete.push(member.complete_up_to);
+                load_file.update(member.load_lines.as_bytes());
             }
         }
-        if let Some(problem) = worst {
-            return Err(problem);
-        }
+        failures.into_result()?;
         if natives != index.files_under(FILES).len() {
             let reason = format!("{FILES} has files that belong to no submission in the pack");
             return Err(Problem(Verdict::Failed, "pack-contents", reason));
@@ -256,7 +291,7 @@ impl GivenCombined {
     ) -> Result<Member, Problem> {
         let name = combined::member_path(id);
         let inputs = Inputs::of_member(&name, bytes, |pack| self.complete(index, id, pack));
-        let report = inputs.and_then(examine).map_err(|error| unreadable(&name, &error))?;
+        let (report, _) = inputs.and_then(examine).map_err(|error| unreadable(&name, &error))?;
         let other = |reason: &str| Problem(Verdict::Failed, "pack-contents", reason.to_owned());
         let [pack] = report.packs.as_slice() else { return Err(other("it is not an audit pack")) };
         if let (Some(code), Some(fault)) = (pack.code, &pack.fault) {
@@ -305,10 +340,7 @@ impl GivenCombined {
 }
 
 /// The hash of the part of the load file that the manifests prove; `None` unless it is the one in the index.
-fn proven_load_file(
-    archive: &mut ZipArchive<BufReader<File>>,
-    index: &CombinedIndex,
-) -> Result<Option<Hash>, Problem> {
+fn proven_load_file(archive: &mut Archive, index: &CombinedIndex) -> Result<Option<Hash>, Problem> {
     /// Longer than any line: it has a path three times.
     const LINE_BYTES_MAX: u64 = 1 << 20;
     let Some(listed) = index.files.iter().find(|file| file.path == LOAD_FILE) else {
@@ -334,11 +366,26 @@ fn proven_load_file(
     }
 }
 
+/// The members' files, a few at a time, until the user cancels.
+fn batches<'a>(
+    archive: &'a mut Archive,
+    index: &'a CombinedIndex,
+    progress: &'a Progress,
+) -> impl Iterator<Item = Result<Vec<(SubmissionId, Vec<u8>)>, Problem>> + 'a {
+    let mut members = index.members();
+    std::iter::from_fn(move || {
+        let (mut batch, mut bytes) = (Vec::new(), 0);
+        while batch.len() < BATCH && bytes < BATCH_BYTES && !progress.is_cancelled() {
+            let Some((id, file)) = members.next() else { break };
+            batch.push(read_member(archive, file).map(|bytes| (id, bytes)));
+            bytes += file.size;
+        }
+        (!batch.is_empty()).then(|| batch.into_iter().collect())
+    })
+}
+
 /// Reads a member, and compares it with the index again: the archive is opened a second time.
-fn read_member(
-    archive: &mut ZipArchive<BufReader<File>>,
-    file: &PackFile,
-) -> Result<Vec<u8>, Problem> {
+fn read_member(archive: &mut Archive, file: &PackFile) -> Result<Vec<u8>, Problem> {
     let path = file.path.as_str();
     if file.size > MEMBER_BYTES_MAX {
         return Err(unreadable(path, &format!("it is larger than {MEMBER_BYTES_MAX} bytes")));

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use attestry_proof::cose::Subject;
 use attestry_proof::pack::{Evidence, PackIndex};
-use attestry_proof::payload::succession::Lineage;
+
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -35,7 +35,7 @@ pub(crate) struct Completeness {
 
 /// Why a pack does not pass.
 #[derive(Debug, thiserror::Error)]
-enum Problem {
+pub(crate) enum Problem {
     #[error("the pack is incomplete: it omits entry {0} of the log")]
     Omitted(u64),
     #[error("the pack is incomplete: it omits entry {0}, which sets the status to {1}")]
@@ -97,7 +97,7 @@ fn check(
     (state, verifier): (&Follower, &Verifier),
     found: &mut Completeness,
 ) -> Result<u64, Problem> {
-    let shared = shared_size(index, state, [verifier.lineage(), state.lineage()])?;
+    let shared = shared_size((&index.origin, index.size), state, verifier)?;
     let is_omitted = |at: u64| at < shared && !evidence.statements.contains_key(&at);
     let own = index.subject.0;
     let mut packed: BTreeMap<Uuid, Vec<Listed>> = BTreeMap::from([(own, Vec::new())]);
@@ -135,16 +135,16 @@ fn check(
 }
 
 /// The number of entries that the pack's log and the state have in common. A restore between them lowers it.
-fn shared_size(
-    index: &PackIndex,
+pub(crate) fn shared_size(
+    (packed, size): (&str, u64),
     state: &Follower,
-    lineages: [&Lineage; 2],
+    verifier: &Verifier,
 ) -> Result<u64, Problem> {
-    let (packed, synced) = (index.origin.as_str(), state.origin());
+    let (lineages, synced) = ([verifier.lineage(), state.lineage()], state.origin());
     if !lineages.iter().any(|lineage| lineage.current(packed) == lineage.current(synced)) {
         return Err(Problem::OtherLog(synced.to_owned()));
     }
-    let mut shared = index.size.min(state.size().0);
+    let mut shared = size.min(state.size().0);
     for lineage in lineages {
         for size in lineage.successions().iter().map(|succession| succession.size) {
             if lineage.keeper(packed, size) != lineage.keeper(synced, size) {

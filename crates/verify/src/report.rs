@@ -88,6 +88,9 @@ pub struct Report {
     /// For each pack that verified: how far it is known to be complete.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) completeness: Vec<Completeness>,
+    /// For each compact pack that verified: the statuses that it proves.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) pack_statuses: Vec<crate::combined::PackStatuses>,
     /// PDFs whose attached statements were judged. Their pages were not.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) pdfs: Vec<String>,
@@ -268,6 +271,7 @@ impl Report {
             openings: Vec::new(),
             packs: Vec::new(),
             combined_packs: Vec::new(),
+            pack_statuses: Vec::new(),
             lacks_submissions: false,
             status_proofs: Vec::new(),
             status_date: crate::age::StatusDate::NotChecked,

@@ -226,14 +226,16 @@ fn judge_all(
         let trust = Trust::read(arguments)?;
         let member = |inputs| {
             let (trust, one) = (trust.clone(), NonZeroUsize::MIN);
-            let Examined { verifier, mut report, .. } =
+            let Examined { verifier, mut report, statements, .. } =
                 examine_inputs(inputs, Vec::new(), trust, (false, one))?;
             finish_packs(&mut report, &verifier);
             report.decide();
-            Ok(report)
+            Ok((report, statements))
         };
         for pack in &combined {
-            let found = pack.judge(&verifier, &member, (options.jobs, progress));
+            let (found, statuses) =
+                pack.judge((&verifier, followed.as_ref()), &member, (options.jobs, progress));
+            report.pack_statuses.extend(statuses);
             report.summary.withdrawals += found.withdrawals;
             report.combined_packs.push(found);
             report.lacks_submissions |= pack.lacks_submissions();

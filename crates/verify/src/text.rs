@@ -107,7 +107,10 @@ impl Report {
                     .to_owned(),
             );
         }
-        notes.extend(self.combined_packs.iter().map(CombinedReport::completeness));
+        notes.extend(self.combined_packs.iter().map(|pack| {
+            let statuses = self.pack_statuses.iter().find(|it| it.file == pack.file);
+            statuses.map_or_else(|| pack.completeness(), crate::combined::PackStatuses::summary)
+        }));
         if !self.pdfs.is_empty() {
             let note =
                 "the attached statements were checked, not the pages; compare them with --all";

@@ -50,6 +50,11 @@ pub(super) fn report_download(
             downloaded.repaired.len()
         ));
     }
+    for id in &downloaded.not_sent {
+        output.caution(format_args!(
+            "the service did not send {id}, whose stored data may be damaged; ask the operator to run attestry fsck"
+        ));
+    }
     if downloaded.intact && !downloaded.verified {
         output.line("The release is intact, but these members must not be used. tasks.jsonl has only the others.");
     }

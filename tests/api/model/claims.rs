@@ -475,6 +475,11 @@ impl History {
             !has(&package, ADVICE) && !has(&package, &marker(it.file)),
             "the claimant's package"
         );
+        let request = json!({ "of": { "case": claim.id }, "reader": "claimant" });
+        let call = self.server.post("/api/v1/packs?purpose=case&compact=true").json(&request);
+        let compact = call.by(&self.offices[claim.office].first).send().await.status(200).body;
+        assert!(!has(&compact, ADVICE) && !has(&compact, &marker(it.file)), "the compact package");
+        crate::api::matters::assert_verifies(&self.server, &compact).await;
         assert!(!has(&audit, ADVICE), "the auditor's pack has the advice");
         if has(&audit, &marker(it.file)) {
             let file = attestry_proof::hash::Hash::of(&content(it.file));

@@ -38,7 +38,9 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/cosignatures", LOG),
     ("GET /api/v1/cosignatures/{size}/checkpoint", LOG),
     ("GET /api/v1/payloads/{sha256}", LOG),
+    ("GET /api/v1/payloads", LOG),
     ("GET /api/v1/clauses", LOG),
+    ("GET /api/v1/clause-texts", LOG),
     ("GET /api/v1/clauses/{set}/{version}/{locale}", LOG),
     ("GET /api/v1/policies", LOG),
     ("GET /api/v1/policies/files/{sha256}", LOG),
@@ -53,6 +55,7 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("GET /api/v1/entries/{index}", &["public", "sealed"]),
     ("GET /api/v1/entries/{index}/proof", LOG),
     ("GET /api/v1/entries/{index}/statement", &["public", "sealed"]),
+    ("GET /api/v1/transparent-statements", &["public", "sealed"]),
     ("GET /api/v1/entries/{index}/payload", OPENED),
     ("POST /api/v1/programs", LOG),
     ("GET /api/v1/programs", LOG),
@@ -397,7 +400,9 @@ pub async fn request(world: &World, route: &str, target: &str, caller: &Caller) 
         _ if path.starts_with("/api/v1/submissions/{id}") || path == "/api/v1/rereads/{id}" => {
             submission(world, route, target, caller).await
         }
-        _ if path.starts_with("/api/v1/entries/") => entry(world, route, target, caller).await,
+        _ if path.starts_with("/api/v1/entries/") || path == "/api/v1/transparent-statements" => {
+            entry(world, route, target, caller).await
+        }
         _ if [
             "letters", "notices", "register", "cases", "holds", "packs", "searches", "removals",
             "webhooks",
@@ -444,6 +449,10 @@ async fn log(world: &World, route: &str, target: &str, caller: &Caller) -> Optio
             let genesis = server.get("/api/v1/entries/0").send().await.status(200).json();
             format!("/api/v1/payloads/{}", genesis["payload_sha256"].as_str().unwrap())
         }
+        "/api/v1/payloads" => {
+            let genesis = server.get("/api/v1/entries/0").send().await.status(200).json();
+            format!("/api/v1/payloads?sha256={}", genesis["payload_sha256"].as_str().unwrap())
+        }
         "/api/v1/clauses/{set}/{version}/{locale}" => {
             format!("/api/v1/clauses/{}/{}/{}", text.set(), text.version(), text.locale())
         }
@@ -484,6 +493,11 @@ async fn entry(world: &World, route: &str, target: &str, caller: &Caller) -> Opt
         "sealed" => world.position(caller, "another's")?,
         _ => world.position(caller, target)?,
     };
+    if route.ends_with("/transparent-statements") {
+        let call =
+            world.server.get(format!("/api/v1/transparent-statements?entries=0,{index}&wait=true"));
+        return send(call, caller.key.as_ref()).await;
+    }
     let rest = match route.rsplit('/').next().unwrap() {
         "payload" if target.ends_with("no purpose") => "/payload",
         "payload" => "/payload?purpose=audit",

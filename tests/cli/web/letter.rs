@@ -162,7 +162,7 @@ async fn a_letter_is_answered_and_the_reply_sent_in_four_pages_and_twenty_clicks
         "Browser.setDownloadBehavior",
         json!({ "behavior": "allow", "downloadPath": path("saved") }),
     );
-    browser.click("#package button[value=claimant]");
+    browser.click("#package button[value=claimant-compact]");
     let is_zip = |path: &std::path::PathBuf| path.extension().is_some_and(|it| it == "zip");
     let saved = crate::cli::takedown::until("the package", || {
         fs::read_dir(path("saved")).unwrap().map(|it| it.unwrap().path()).find(is_zip)

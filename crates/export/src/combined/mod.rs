@@ -130,12 +130,6 @@ impl Summary {
         self.unreadable.push(id.to_string());
     }
 
-    /// The content of [`UNREADABLE`], if the pack needs one.
-    #[must_use]
-    pub fn unreadable_list(&self) -> Option<String> {
-        (!self.unreadable.is_empty()).then(|| self.unreadable.join("\n") + "\n")
-    }
-
     fn omitted_members(&self) -> Option<String> {
         let (count, first) = (self.unreadable.len(), self.unreadable.chunks(10).next()?.join("\n"));
         Some(format!(

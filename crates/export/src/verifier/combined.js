@@ -6,11 +6,18 @@
 /// <reference path="people.js" />
 /// <reference path="loadfile.js" />
 /// <reference path="pack.js" />
-/* global Examination, Fault, READERS, UUID, canonicalJsonOf, checkListed, checkLoadFile, checkSpeakers, fail, hasMembers,
-   hashOfHex, hex, isSize, loadLines, openArchive, readEntry, require, say, textOf */
+/// <reference path="digest.js" />
+/// <reference path="note.js" />
+/// <reference path="statement.js" />
+/// <reference path="payload.js" />
+/// <reference path="opening.js" />
+/* global Examination, Fault, READERS, UUID, admitted, attachedReceipts, canonicalJsonOf, checkListed, checkLoadFile, checkSpeakers,
+   fail, hasMembers, hashOfHex, hex, isSize, loadLines, openArchive, parsePayload, parseStatement, readEntry, require, sameBytes, say,
+   sha256, statementsIn, textOf, verifyReceipt, verifyStatement */
 /* exported CombinedExamination */
 
 const COMBINED_MEMBERS = ["schema", "origin", "scope", "subject", "size", "root", "reader", "natives", "files"];
+const COMPACT_SCHEMA = "attestry/combined-pack/compact-v1";
 const SCOPES = ["case", "hold", "person", "release", "selection"];
 
 /**
@@ -24,7 +31,7 @@ const SCOPES = ["case", "hold", "person", "release", "selection"];
  */
 function parseCombinedIndex(bytes) {
   const index = canonicalJsonOf(bytes, "index.json");
-  require(index?.schema === "attestry/combined-pack/v1", "index.json is not an audit pack index, or has an unsupported version");
+  require(["attestry/combined-pack/v1", COMPACT_SCHEMA].includes(index?.schema), "index.json is not an audit pack index, or has an unsupported version");
   const isForm = hasMembers(index, COMBINED_MEMBERS) && typeof index.origin === "string" && SCOPES.includes(index.scope) &&
     (index.subject === null || UUID.test(index.subject)) && isSize(index.size) && hashOfHex(index.root) !== null &&
     READERS.includes(index.reader) && typeof index.natives === "boolean" && Array.isArray(index.files);
@@ -39,6 +46,8 @@ class CombinedExamination extends Examination {
   members = [];
   /** Whether the service left out submissions that it could not read. */
   isIncomplete = false;
+  /** Whether each member is a sequence of public statuses instead of a pack. */
+  isCompact = false;
 
   /** @returns {Promise<this>} */
   async run() {
@@ -58,12 +67,23 @@ class CombinedExamination extends Examination {
     /** @type {Map<string, ListedFile>} */
     const listed = new Map(this.index.files.map((/** @type {ListedFile} */ file) => [file.path, file]));
     this.isIncomplete = listed.has("unreadable.txt");
+    this.isCompact = this.index.schema === COMPACT_SCHEMA;
+    const extension = this.isCompact ? ".cose" : ".zip";
     const ids = [...listed.keys()].filter((path) => path.startsWith("submissions/")).map((path) => {
-      const id = path.slice("submissions/".length, -".zip".length);
-      require(path.endsWith(".zip") && UUID.test(id), `${path} is not named after a submission`);
+      const id = path.slice("submissions/".length, -extension.length);
+      require(path.endsWith(extension) && UUID.test(id), `${path} is not named after a submission`);
       return id;
     });
     await this.checkSignature(await readEntry(this.file, found.get("index.cose")), this.index.subject ?? ids[0]);
+
+    if (this.isCompact) {
+      for (const [number, id] of ids.entries()) {
+        if (number % 20 === 0) await this.progress("Checking submissions", number, ids.length);
+        await this.checkStatuses(id, await readEntry(this.file, found.get(`submissions/${id}.cose`)));
+      }
+      this.pass(say("passed-statuses"));
+      return this;
+    }
 
     const natives = new Set([...listed.keys()].filter((path) => path.startsWith("files/")));
     let lines = "";
@@ -80,6 +100,34 @@ class CombinedExamination extends Examination {
     checkLoadFile(String(textOf(this.fileAt("loadfile.dat"), "loadfile.dat")), lines);
     this.pass(say("passed-members", { count: ids.length }));
     return this;
+  }
+
+  /**
+   * A member of a compact pack. The receipts' paths must lead to the root of the pack's checkpoint.
+   * @param {string} id
+   * @param {any} bytes its statuses, as a CBOR sequence
+   */
+  async checkStatuses(id, bytes) {
+    const what = `a status of submission ${id}`;
+    /** @type {any} */
+    const { identity, index } = this;
+    const items = statementsIn(bytes);
+    let [position, status] = [-1, null];
+    for (const item of items) {
+      const statement = await parseStatement(item, what);
+      require(statement.type === "status" && statement.subject === `urn:uuid:${id}`, `the file of submission ${id} has another statement`);
+      require(admitted(this.successions, index.origin).includes(statement.audience), `${what} is for another log`);
+      await verifyStatement(statement, this.knownKey(statement.kid));
+      const payload = statement.unprotected.get("attestry-payload");
+      require(payload instanceof Uint8Array && sameBytes(await sha256(payload), statement.digest), `${what} is not the one that was signed`);
+      const [receipt] = attachedReceipts(statement);
+      require(receipt !== undefined, `${what} has no receipt`);
+      const place = await verifyReceipt(receipt, statement, identity.receiptKey, index.origin);
+      require(place.size === index.size && hex(place.root) === index.root, `${what} is not proven under the pack's checkpoint`);
+      require(place.index > position, `the statuses of submission ${id} are out of order`);
+      [position, status] = [place.index, parsePayload(payload, { ...statement, index: place.index }).body];
+    }
+    this.members.push({ id, title: "", status, events: items.length });
   }
 
   /**

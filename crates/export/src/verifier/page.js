@@ -255,15 +255,23 @@ async function combinedSections(found, isTrusted) {
     ...(await logFacts(found, isTrusted)),
     [say("reader"), valueName("reader", index.reader)],
   ]));
+  /** @type {(status: any) => string} */
+  const described = (status) => {
+    if (!found.isCompact) return status === null ? "" : noteOf(status);
+    return status === null ? say("status-none") : [status.status, ...status.purposes].join(", ");
+  };
+  const counts = new Map();
+  for (const { status } of found.isCompact ? members : []) counts.set(described(status), (counts.get(described(status)) ?? 0) + 1);
+  const totals = found.isCompact ? [facts([...counts].map(([name, count]) => [name, say("members", { count })]))] : [];
   const rows = members.slice(0, LISTED_MAX).map(({ id, title, status, events }) => html("tr", {},
     html("td", {}, html("span", { class: "line" }, title), html("span", { class: "meta" }, id)),
-    html("td", { lang: "en" }, status === null ? "" : noteOf(status)),
+    html("td", { lang: "en" }, described(status)),
     html("td", { class: "number" }, events.toLocaleString())));
   const head = html("tr", {}, ...[say("submission"), say("status"), say("events")].map((name) => html("th", { scope: "col" }, name)));
   const more = members.length > rows.length ? [html("p", {}, say("more-members", { count: members.length - rows.length }))] : [];
   const table = html("table", {}, html("thead", {}, head), html("tbody", {}, ...rows));
-  const list = html("section", {}, html("h2", {}, say("members", { count: members.length })), table, ...more);
-  return [about, checksSection(found.passed, [say("not-members"), ...NOT_CHECKED]), list];
+  const list = html("section", {}, html("h2", {}, say("members", { count: members.length })), ...totals, table, ...more);
+  return [about, checksSection(found.passed, [say("not-members"), ...(found.isCompact ? [say("not-later-status"), say("not-matter")] : NOT_CHECKED)]), list];
 }
 
 /**

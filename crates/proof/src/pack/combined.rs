@@ -2,6 +2,9 @@
 //!
 //! Each member is an ordinary pack without its documents. The policies and natives that its index lists are stored in
 //! the outer archive, so policies are there once and the load file can link to the natives.
+//!
+//! In a compact pack, each member is instead a CBOR sequence of the submission's public statuses in log order, each with its
+//! payload and a receipt under the pack's checkpoint. It has no report and no load file.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,6 +16,10 @@ use crate::payload::fields::{Digest, SubmissionId};
 
 /// Schema of the index.
 pub const SCHEMA: &str = "attestry/combined-pack/v1";
+/// Schema of a compact pack's index.
+pub const COMPACT_SCHEMA: &str = "attestry/combined-pack/compact-v1";
+/// Most statuses of one member of a compact pack.
+pub const STATUSES_MAX: usize = 10_000;
 /// The index.
 pub const INDEX: &str = "index.json";
 /// The service's signature over the index.
@@ -58,7 +65,7 @@ impl Scope {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CombinedIndex {
-    /// [`SCHEMA`].
+    /// [`SCHEMA`] or [`COMPACT_SCHEMA`].
     pub schema: String,
     /// The log.
     pub origin: String,
@@ -89,14 +96,15 @@ impl CombinedIndex {
         }
         let index: Self = serde_json::from_slice(bytes)
             .map_err(|error| IndexError::Json { line: error.line(), column: error.column() })?;
-        if index.schema != SCHEMA {
+        if index.schema != SCHEMA && !index.is_compact() {
             return Err(IndexError::Schema);
         }
         if index.files.len() > MAX_PACK_FILES {
             return Err(IndexError::Files { found: index.files.len(), limit: MAX_PACK_FILES });
         }
         check_paths(&index.files, [INDEX, SIGNATURE])?;
-        let is_odd = |file: &&PackFile| file.path.starts_with(MEMBERS) && member(file).is_none();
+        let is_odd =
+            |file: &&PackFile| file.path.starts_with(MEMBERS) && index.member(file).is_none();
         match index.files.iter().find(is_odd) {
             Some(file) => Err(IndexError::Path { path: file.path.clone() }),
             None => Ok(index),
@@ -121,7 +129,27 @@ impl CombinedIndex {
 
     /// The submissions in ascending order, each with the file of its pack.
     pub fn members(&self) -> impl Iterator<Item = (SubmissionId, &PackFile)> {
-        self.files_under(MEMBERS).iter().filter_map(|file| Some((member(file)?, file)))
+        self.files_under(MEMBERS).iter().filter_map(|file| Some((self.member(file)?, file)))
+    }
+
+    /// Whether its members are public statuses instead of packs.
+    #[must_use]
+    pub fn is_compact(&self) -> bool {
+        self.schema == COMPACT_SCHEMA
+    }
+
+    /// Where a member is.
+    #[must_use]
+    pub fn path_of(&self, submission: SubmissionId) -> String {
+        match self.is_compact() {
+            true => format!("{MEMBERS}{submission}.cose"),
+            false => member_path(submission),
+        }
+    }
+
+    fn member(&self, file: &PackFile) -> Option<SubmissionId> {
+        let (id, _) = file.path.strip_prefix(MEMBERS)?.split_once('.')?;
+        Some(SubmissionId(id.parse().ok()?)).filter(|id| self.path_of(*id) == file.path)
     }
 
     /// The subject of the signature.
@@ -144,11 +172,6 @@ impl CombinedIndex {
     pub fn check_files(&self, found: &[PackFile]) -> Result<(), PackFault> {
         compare_files(&self.files, found)
     }
-}
-
-fn member(file: &PackFile) -> Option<SubmissionId> {
-    let id = file.path.strip_prefix(MEMBERS)?.strip_suffix(".zip")?;
-    Some(SubmissionId(id.parse().ok()?)).filter(|id| member_path(*id) == file.path)
 }
 
 /// Where the pack of a submission is.

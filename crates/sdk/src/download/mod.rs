@@ -66,6 +66,8 @@ pub struct Downloaded {
     pub files_received: u64,
     /// Members that were damaged or missing, and that this call asked for again.
     pub repaired: BTreeSet<Uuid>,
+    /// Those of them that the service did not send, and for which it published no status.
+    pub not_sent: BTreeSet<Uuid>,
     /// Where this call has moved the edited, damaged and extra files that it found in the release.
     pub saved: Vec<PathBuf>,
     /// The verifier's report.
@@ -136,13 +138,15 @@ async fn download_and_repair(
     let fresh = Fresh::of(&writer);
     let mut usable_again = transfer.update(&writer, fresh.as_ref()).await?;
     let mut card = finish(transfer, &writer, fresh).await?;
-    let (mut saved, mut repaired) = (writer.report_saved(), BTreeSet::new());
+    let (mut saved, mut repaired, mut not_sent) =
+        (writer.report_saved(), BTreeSet::new(), BTreeSet::new());
     // Verifying takes longest, and needs no lock.
     drop(writer);
     let mut report = verify(&verification, false, progress)?;
     if repair::is_needed(&report) || !usable_again.is_empty() {
         let writer = begin(directory, progress).await?;
-        (repaired, usable_again) = repair(transfer, &writer, &verification, &report).await?;
+        [repaired, not_sent, usable_again] =
+            repair(transfer, &writer, &verification, &report).await?;
         card = finish(transfer, &writer, None).await?;
         saved.extend(writer.report_saved());
         report = verify_as_writer(&verification, progress)?;
@@ -166,6 +170,7 @@ async fn download_and_repair(
         usable_again,
         files_received: transfer.files_received.load(Ordering::Relaxed),
         repaired,
+        not_sent,
         saved,
         report,
     })
@@ -185,13 +190,14 @@ async fn begin(directory: &Path, progress: &Progress) -> Result<Arc<Writer>, Err
     Ok(Arc::new(writer))
 }
 
-/// Downloads the damaged and missing members again. Returns them, and the reinstated members that are still absent.
+/// Downloads the damaged and missing members again. Returns them, those of them that did not come, and the reinstated
+/// members that are still absent.
 async fn repair(
     transfer: &Transfer<'_>,
     writer: &Arc<Writer>,
     verification: &Verification,
     before: &Report,
-) -> Result<(BTreeSet<Uuid>, BTreeSet<Uuid>), Error> {
+) -> Result<[BTreeSet<Uuid>; 3], Error> {
     let (unusable, trust) = (|error: io::Error| writer.unusable(&error), &verification.trust);
     // Another writer may have come in between.
     let mut absent = transfer.update(writer, None).await?;
@@ -203,13 +209,15 @@ async fn repair(
     write_proofs(transfer, writer).await?;
     let mut wanted = repair::save_damaged_files(writer, trust, None).map_err(unusable)?;
     wanted.extend(&absent);
+    let mut not_sent = BTreeSet::new();
     if !wanted.is_empty() {
         absent = transfer.fetch_again(writer, &wanted).await?;
         write_proofs(transfer, writer).await?;
         // Only now is it known which files are extra in a member whose list was lost.
-        repair::save_damaged_files(writer, trust, Some(&wanted)).map_err(unusable)?;
+        not_sent = repair::save_damaged_files(writer, trust, Some(&wanted)).map_err(unusable)?;
+        not_sent.retain(|id| !absent.contains(id));
     }
-    Ok((wanted, absent))
+    Ok([wanted, not_sent, absent])
 }
 
 async fn write_proofs(transfer: &Transfer<'_>, writer: &Writer) -> Result<(), Error> {

@@ -37,6 +37,9 @@ use crate::{
     },
 };
 
+/// The kind of error with which the connection ends early.
+const CUT: io::ErrorKind = io::ErrorKind::ConnectionAborted;
+
 /// How a release is asked for.
 pub(super) enum Access<'a> {
     Key(&'a ReleaseInfo),
@@ -69,7 +72,22 @@ impl Transfer<'_> {
         });
         // A refusal leaves no mark on an intact release.
         let (response, wanted) = requested.await.inspect_err(|_| drop(writer.leave_as_found()))?;
-        let absent = self.receive(response, writer, wanted).await?;
+        let mut received = self.unpack(response, writer, wanted).await?;
+        // The service cuts the transfer at a damaged file, and leaves that member out of the next.
+        let mut last_cut = None;
+        while received.as_ref().is_err_and(|error| error.kind() == CUT) && fresh.is_none() {
+            let members = read_members(&writer.directory().join(MEMBERS)).map(|(it, _)| it);
+            let wanted = salvage(writer, members.as_deref()).map_err(unusable)?;
+            if last_cut.replace(wanted.after) == Some(wanted.after) {
+                break;
+            }
+            let Ok(response) = self.progress.cancellable(self.request(&wanted)).await else {
+                break;
+            };
+            received = self.unpack(response, writer, wanted).await?;
+        }
+        self.progress.check()?;
+        let absent = outcome(received, writer)?;
         remove_all(&writer.directory().join(PARTIAL_MEMBERS)).map_err(unusable)?;
         Ok(absent)
     }
@@ -145,14 +163,23 @@ impl Transfer<'_> {
         })
     }
 
-    /// Unpacks the archive as it arrives. It waits for the unpacking thread even when cancelled, so that nothing is written
-    /// after it returns.
     async fn receive(
         &self,
         response: Response,
         writer: &Arc<Writer>,
         wanted: Wanted,
     ) -> Result<BTreeSet<Uuid>, Error> {
+        outcome(self.unpack(response, writer, wanted).await?, writer)
+    }
+
+    /// Unpacks the archive as it arrives. It waits for the unpacking thread even when cancelled, so that nothing is written
+    /// after it returns.
+    async fn unpack(
+        &self,
+        response: Response,
+        writer: &Arc<Writer>,
+        wanted: Wanted,
+    ) -> Result<io::Result<BTreeSet<Uuid>>, Error> {
         let body = BlockingBody {
             response,
             chunk: Bytes::new(),
@@ -164,13 +191,17 @@ impl Transfer<'_> {
         let unpacker = Unpacker::new(Arc::clone(writer), wanted, Arc::clone(&self.files_received));
         let unpacked = tokio::task::spawn_blocking(move || unpacker.unpack(body)).await;
         self.progress.check()?;
-        match unpacked.map_err(|error| broke_off(&error))? {
-            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
-                writer.leave_as_found().map_err(|error| writer.unusable(&error))?;
-                Err(writer.unusable(&error).into())
-            }
-            unpacked => Ok(unpacked.map_err(|error| broke_off(&error))?),
+        Ok(unpacked.map_err(|error| broke_off(&error))?)
+    }
+}
+
+fn outcome(unpacked: io::Result<BTreeSet<Uuid>>, writer: &Writer) -> Result<BTreeSet<Uuid>, Error> {
+    match unpacked {
+        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
+            writer.leave_as_found().map_err(|error| writer.unusable(&error))?;
+            Err(writer.unusable(&error).into())
         }
+        unpacked => Ok(unpacked.map_err(|error| broke_off(&error))?),
     }
 }
 
@@ -213,7 +244,7 @@ impl io::Read for BlockingBody {
             match self
                 .runtime
                 .block_on(self.progress.cancellable(chunk))
-                .map_err(io::Error::other)?
+                .map_err(|error| io::Error::new(CUT, error))?
             {
                 None => return Ok(0),
                 Some(chunk) => self.chunk = chunk,

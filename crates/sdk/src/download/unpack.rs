@@ -12,7 +12,7 @@ use std::{
     },
 };
 
-use attestry_platform::keys::file::{create_private_directory, sync_directory};
+use attestry_platform::{keys::file::create_private_directory, unsynced::Unsynced};
 use attestry_proof::{
     cose::statement::MAX_STATEMENT_BYTES,
     manifest::FileRecord,
@@ -93,8 +93,7 @@ pub(super) struct Unpacker {
     due: VecDeque<(PathBuf, FileRecord)>,
     /// The partial file to append to.
     part: Option<PartialFile>,
-    /// The member's folders, to sync.
-    folders: BTreeSet<PathBuf>,
+    unsynced: Unsynced,
 }
 
 impl Unpacker {
@@ -111,7 +110,7 @@ impl Unpacker {
             member: None,
             due: VecDeque::new(),
             part: None,
-            folders: BTreeSet::new(),
+            unsynced: Unsynced::default(),
         }
     }
 
@@ -171,6 +170,7 @@ impl Unpacker {
         if let Some(begun) = self.wanted.begun.take() {
             discard(&self.directory, &begun.line)?;
         }
+        self.unsynced.sync(&self.directory)?;
         let mut absent = reinstated::remove_ended_statuses(&self.directory, &brought)?;
         absent.retain(|id| !self.recalled.contains(id));
         Ok(absent)
@@ -241,11 +241,6 @@ impl Unpacker {
                 }
             }
         };
-        for (path, _) in files(&self.directory, &openings).iter().filter(|_| mode != Mode::Skip) {
-            let folders = path.ancestors().skip(1);
-            let folders = folders.take_while(|folder| folder.starts_with(&submissions));
-            self.folders.extend(folders.map(Path::to_owned));
-        }
         self.member = Some(Arriving { submission, line, mode });
         Ok(())
     }
@@ -267,16 +262,12 @@ impl Unpacker {
         Ok(())
     }
 
-    /// A listed member counts as complete. For crash safety, everything else is synced before its openings line is
-    /// written.
+    /// A listed member counts as complete. What a power cut takes from it, the next download finds by verifying, and repairs.
     fn end_member(&mut self) -> io::Result<()> {
         let Some(Arriving { submission, line, mode }) = self.member.take() else { return Ok(()) };
         let attestations = std::mem::take(&mut self.pending_attestations);
         if mode == Mode::Skip {
             return Ok(());
-        }
-        for folder in std::mem::take(&mut self.folders) {
-            sync_directory(&folder)?;
         }
         self.writer.require_lock()?;
         let folder = if self.is_again(submission) {
@@ -284,12 +275,14 @@ impl Unpacker {
         } else {
             self.directory.clone()
         };
-        let append = |name, bytes: &[u8]| {
-            let mut file = OpenOptions::new().create(true).append(true).open(folder.join(name))?;
-            file.write_all(bytes).map(|()| file)
-        };
-        append(ATTESTATIONS, &attestations)?.sync_all()?;
-        append(OPENINGS, &line)?;
+        for (name, bytes) in [(ATTESTATIONS, attestations), (OPENINGS, line)] {
+            let path = folder.join(name);
+            OpenOptions::new().create(true).append(true).open(&path)?.write_all(&bytes)?;
+            self.unsynced.add(path, bytes.len() as u64);
+        }
+        if self.unsynced.is_full() {
+            self.unsynced.sync(&self.directory)?;
+        }
         if mode == Mode::Create {
             remove_all(&self.directory.join(PARTIAL_OPENINGS))
         } else {
@@ -302,6 +295,9 @@ impl Unpacker {
             return Err(unexpected("a file that is not in any list"));
         };
         self.files_received.fetch_add(1, Ordering::Relaxed);
+        if member.mode != Mode::Skip {
+            self.unsynced.add(path.clone(), record.size);
+        }
         match member.mode {
             Mode::Skip => Ok(()),
             Mode::Repair => self.repair_file(&path, &record, content),
@@ -367,7 +363,7 @@ fn copy_checked(
     if left != 0 || hasher.finish() != record.sha256 {
         return Err(unexpected(&format!("the wrong content for {}", record.path)));
     }
-    file.sync_all()
+    Ok(())
 }
 
 /// `<index>-<kind>.cose`, or `<SHA-256>.checkpoint`.

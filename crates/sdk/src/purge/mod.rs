@@ -29,7 +29,6 @@ use attestry_verify::{
     follow::Follower,
     release::{STATEMENTS, SUBMISSIONS, read_whole},
 };
-use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -61,9 +60,6 @@ pub use self::{
 #[doc(hidden)]
 pub use self::other_runs::remember_run;
 pub(crate) use self::recover::public_statement;
-
-/// Statements fetched at once.
-const REQUESTS_AT_ONCE: usize = 8;
 
 /// Which release to purge, and whether to confirm the deletion.
 #[derive(Default)]
@@ -368,10 +364,8 @@ async fn missing_statuses(
             .is_ok_and(|bytes| is_about(it, &bytes))
     };
     let missing = Vec::from_iter(affected.iter().copied().filter(is_missing));
-    let fetches =
-        Vec::from_iter(missing.iter().map(|it| recover::public_statement(client, it.status_entry)));
-    let fetched: Vec<Vec<u8>> =
-        stream::iter(fetches).buffered(REQUESTS_AT_ONCE).try_collect().await?;
+    let indices = Vec::from_iter(missing.iter().map(|it| it.status_entry));
+    let fetched = recover::public_statements(client, &indices).await?;
     let statuses = Vec::from_iter(missing.into_iter().zip(fetched));
     match statuses.iter().find(|(it, bytes)| !is_about(it, bytes)) {
         Some((it, _)) => Err(Failure::refused(format!(

@@ -29,12 +29,27 @@ pub(crate) async fn public_statement(
     client: &Client,
     index: LeafIndex,
 ) -> Result<Vec<u8>, Failure> {
-    let malformed =
-        || Failure::refused(format!("the service sent a malformed statement for entry {index}"));
-    let bytes = client.transparent_statement(index).await?;
-    let (statement, mut attachments) = SignedStatement::parse(&bytes).map_err(|_| malformed())?;
-    attachments.payload = Some(client.public_payload(statement.payload_digest()).await?);
-    attachments.encode(&statement).map_err(|_| malformed())
+    Ok(public_statements(client, &[index]).await?.concat())
+}
+
+/// The same for many positions, in few requests.
+pub(crate) async fn public_statements(
+    client: &Client,
+    indices: &[LeafIndex],
+) -> Result<Vec<Vec<u8>>, Failure> {
+    let mut statements = client.transparent_statements(indices).await?;
+    for (index, bytes) in indices.iter().zip(&mut statements) {
+        let malformed = || {
+            Failure::refused(format!("the service sent a malformed statement for entry {index}"))
+        };
+        let (statement, mut attachments) =
+            SignedStatement::parse(bytes).map_err(|_| malformed())?;
+        if attachments.payload.is_none() {
+            attachments.payload = Some(client.public_payload(statement.payload_digest()).await?);
+            *bytes = attachments.encode(&statement).map_err(|_| malformed())?;
+        }
+    }
+    Ok(statements)
 }
 
 /// A release statement that the service sent, because the directory's own is missing or damaged.

@@ -15,14 +15,11 @@ use attestry_proof::{
         Payload, envelope::ClauseReference, fields::Digest, flags::Flag, text::is_shown_as_written,
     },
 };
-use futures_util::future::try_join_all;
+
 use serde::Serialize;
 
 use super::facts::facts_section;
 use crate::Warning;
-
-/// Clause texts that are requested at the same time.
-const PARALLEL_FETCHES: usize = 4;
 
 /// Statements that are about to be signed, with the texts they name.
 pub struct Preview<'a> {
@@ -188,17 +185,14 @@ pub(crate) fn text_path(out: &Path, set: &str, version: &str, locale: &str) -> P
     out.join("texts").join(format!("{set}-{version}-{locale}.md"))
 }
 
-/// Fetches the service's current clause texts.
+/// The service's current clause texts. Those that are built into this program are not fetched.
 ///
 /// # Errors
 /// A [`Failure`] if one does not match its published hash, or has invisible or control characters.
 pub async fn catalogue(client: &Client) -> Result<ClauseCatalogue, Failure> {
     let sets = client.about().await?.clause_sets;
-    let mut texts = Vec::new();
-    for batch in sets.chunks(PARALLEL_FETCHES) {
-        let requests = batch.iter().map(|it| client.clause_text(&it.set, &it.version, &it.locale));
-        texts.extend(try_join_all(requests).await?);
-    }
+    let built_in = attestry_assets::policies().into_iter().map(|(_, bytes)| bytes);
+    let texts = client.clause_texts(&sets, built_in).await?;
     for (set, text) in sets.iter().zip(&texts) {
         if Hash::of(text).to_hex() != set.sha256 {
             return Err(Failure::service(format!(

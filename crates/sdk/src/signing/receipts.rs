@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use attestry_api::registration::statements::Registered;
+use attestry_api::{identity::keys::KeyInfo, registration::statements::Registered};
 use attestry_client::{
     Client,
     failure::{Failure, REFUSED},
@@ -20,6 +20,7 @@ use attestry_proof::{
     size::LeafIndex,
 };
 use attestry_verify::{Arguments, Report, Verdict};
+use reqwest::StatusCode;
 
 use super::sign;
 
@@ -50,74 +51,81 @@ fn refusal(report: &Report, pin: &Pin) -> Failure {
     ))
 }
 
-/// Fetches the transparent statement for `sent` and saves it below `out`. Returns its path.
-pub(crate) async fn keep_statement(
-    client: &Client,
-    index: LeafIndex,
-    kind: &str,
-    sent: &SignedStatement,
-    out: &Path,
-) -> Result<PathBuf, Failure> {
-    let bytes = fetch(client, index, Some(sent)).await?;
-    let file = statement_path(out, index, kind);
-    write(&file, &bytes)?;
-    Ok(file)
-}
-
 fn statement_path(out: &Path, LeafIndex(index): LeafIndex, kind: &str) -> PathBuf {
     out.join("statements").join(format!("{index:08}-{kind}.cose"))
-}
-
-/// Fetches a transparent statement and checks that it is the one that was sent.
-async fn fetch(
-    client: &Client,
-    index: LeafIndex,
-    sent: Option<&SignedStatement>,
-) -> Result<Vec<u8>, Failure> {
-    let bytes = client.transparent_statement(index).await?;
-    let (received, _) = SignedStatement::parse(&bytes).map_err(|error| {
-        Failure::service(format!("the service returned a malformed statement: {error}"))
-    })?;
-    if sent.is_some_and(|sent| sent.entry_bytes() != received.entry_bytes()) {
-        return Err(Failure::service(format!(
-            "the statement at entry {index} is not the one that was sent"
-        )));
-    }
-    Ok(bytes)
 }
 
 /// Saves what an offline verifier derives the keys from: genesis, the caller's enrollment and a key set. Returns the
 /// paths of the statements and payloads.
 pub async fn write_context(client: &Client, out: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let own = client.signer()?.public_key();
-    let enrolled =
-        client.keys().await?.into_iter().find(|key| key.thumbprint == own.thumbprint().to_string());
-    let enrolled = enrolled.map(|key| (key.enrolled_index, "key-enrolled"));
-    let mut keys = vec![own];
-    let mut written = Vec::new();
+    Ok(save(client, &[], out).await?.context)
+}
+
+/// A logged statement of the caller: its position, its kind, and the statement if it was just sent.
+pub(crate) type Own<'a> = (LeafIndex, &'a str, Option<&'a SignedStatement>);
+
+/// The files that [`save`] wrote.
+pub(crate) struct Saved {
+    pub(crate) own: Vec<PathBuf>,
+    pub(crate) context: Vec<PathBuf>,
+}
+
+/// Saves statements with their proofs below `out`, together with what [`write_context`] saves.
+pub(crate) async fn save(client: &Client, own: &[Own<'_>], out: &Path) -> Result<Saved, Failure> {
+    let key = client.signer()?.public_key();
+    let enrolled = match client.get::<KeyInfo>(&format!("/api/v1/keys/{}", key.thumbprint())).await
+    {
+        Err(failure) if failure.status() == Some(StatusCode::NOT_FOUND) => None,
+        found => Some((found?.enrolled_index, "key-enrolled")),
+    };
+    let mut keys = vec![key];
+    let mut saved = Saved { own: Vec::new(), context: Vec::new() };
     let lineage = client.pin().map(|pin| pin.policy().lineage().clone()).unwrap_or_default();
     // A pin also keeps the successions that a later restore lost.
     let kept = lineage.successions().iter().filter(|it| !lineage.is_lost(it.new_origin(), it.size));
     let context = [(0, "genesis"), (1, "policy")].into_iter().chain(enrolled);
-    for (index, kind) in context.chain(kept.map(|it| (it.size, "genesis"))).collect::<Vec<_>>() {
-        let bytes = fetch(client, LeafIndex(index), None).await?;
-        let (statement, _) = SignedStatement::parse(&bytes).map_err(Failure::service)?;
+    let context = context.chain(kept.map(|it| (it.size, "genesis")));
+    let context = Vec::from_iter(context.map(|(index, kind)| (LeafIndex(index), kind, None)));
+    let indices = Vec::from_iter(own.iter().chain(&context).map(|(index, ..)| *index));
+    let fetched = client.transparent_statements(&indices).await?;
+    for ((index, kind, sent), bytes) in own.iter().zip(&fetched) {
+        let (received, _) = parse(bytes)?;
+        if sent.is_some_and(|sent| sent.entry_bytes() != received.entry_bytes()) {
+            return Err(Failure::service(format!(
+                "the statement at entry {index} is not the one that was sent"
+            )));
+        }
+        let file = statement_path(out, *index, kind);
+        write(&file, bytes)?;
+        saved.own.push(file);
+    }
+    for ((index, kind, _), bytes) in context.into_iter().zip(&fetched[own.len()..]) {
+        let (statement, mut attached) = parse(bytes)?;
         let digest = statement.payload_digest();
-        let payload = client.public_payload(digest).await?;
+        let payload = match attached.payload.take() {
+            Some(payload) => payload,
+            None => client.public_payload(digest).await?,
+        };
         if let Ok(Payload::Genesis(genesis)) = Payload::read(&payload, false)
-            && (index == 0 || genesis.succeeds().is_some_and(|it| it.new_keys().is_some()))
+            && (index.0 == 0 || genesis.succeeds().is_some_and(|it| it.new_keys().is_some()))
         {
             keys.push(genesis.body().service_key.public_key.0);
             keys.push(genesis.body().receipt_key.public_key.0);
         }
-        let file = statement_path(out, LeafIndex(index), kind);
-        write(&file, &bytes)?;
+        let file = statement_path(out, index, kind);
+        write(&file, &attached.encode(&statement).map_err(Failure::service)?)?;
         let payload_file = out.join("payloads").join(format!("{digest}.json"));
         write(&payload_file, &payload)?;
-        written.extend([file, payload_file]);
+        saved.context.extend([file, payload_file]);
     }
     write(&out.join("keys.cbor"), &encode_key_set(&keys))?;
-    Ok(written)
+    Ok(saved)
+}
+
+fn parse(bytes: &[u8]) -> Result<(SignedStatement, Attachments), Failure> {
+    SignedStatement::parse(bytes).map_err(|error| {
+        Failure::service(format!("the service returned a malformed statement: {error}"))
+    })
 }
 
 /// Where a payload is kept.
@@ -150,8 +158,8 @@ pub async fn register(
         }
     })?;
     let (index, kind) = (LeafIndex(registered.index), payload.kind().as_str());
-    let file = keep_statement(client, index, kind, &statement, out).await?;
-    let mut held = write_context(client, out).await?;
+    let mut held = save(client, &[(index, kind, Some(&statement))], out).await?.context;
+    let file = statement_path(out, index, kind);
     held.extend([file.clone(), payload_file]);
     require_verified(held, client.pin()?)?;
     Ok((registered, file))
@@ -164,6 +172,5 @@ pub(crate) async fn save_logged(
     kind: &str,
     out: &Path,
 ) -> Result<(), Failure> {
-    write(&statement_path(out, index, kind), &fetch(client, index, None).await?)?;
-    write_context(client, out).await.map(drop)
+    save(client, &[(index, kind, None)], out).await.map(drop)
 }

@@ -34,7 +34,7 @@ use crate::{
     signing::{
         facts::for_registration,
         preview::{KeptText, Preview, kept_texts},
-        receipts::{keep_statement, payload_path, require_verified, write_context},
+        receipts::{Saved, payload_path, require_verified, save},
     },
 };
 
@@ -181,15 +181,19 @@ pub async fn send(
         .cancellable(async {
             end_client::send(client, out, prepared.id, progress).await?;
             let indices = deliver(client, prepared, progress).await?;
+            let logged = || prepared.statements.iter().zip(indices.iter().copied());
+            let own = Vec::from_iter(logged().map(|((statement, payload), index)| {
+                (LeafIndex(index), payload.kind().as_str(), Some(statement))
+            }));
+            let Saved { own: files, context: mut evidence } = save(client, &own, out).await?;
             let mut statements = Vec::with_capacity(indices.len());
-            for ((statement, payload), index) in prepared.statements.iter().zip(indices) {
+            for (((statement, payload), index), file) in logged().zip(files) {
                 let kind = payload.kind().as_str().to_owned();
-                let file = keep_statement(client, LeafIndex(index), &kind, statement, out).await?;
                 let (payload_file, payload) =
                     (payload_path(out, payload), statement.payload_digest().to_hex());
                 statements.push(LoggedAttestation { kind, index, payload, payload_file, file });
             }
-            let mut evidence = write_context(client, out).await?;
+
             evidence.extend(
                 statements.iter().flat_map(|it| [it.file.clone(), it.payload_file.clone()]),
             );

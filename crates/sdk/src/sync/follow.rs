@@ -191,11 +191,8 @@ pub(super) async fn read_to(
         copy(&bytes)?;
         let entries = parse_bundle(&bytes, id.width).map_err(Failure::refused)?;
         let published = known.take(id, &entries).map_err(refused)?;
-        let payloads = Vec::from_iter(
-            published.iter().map(|entry: &Published| client.public_payload(entry.payload_digest())),
-        );
-        let payloads: Vec<Vec<u8>> =
-            stream::iter(payloads).buffered(REQUESTS_AT_ONCE).try_collect().await?;
+        let digests = Vec::from_iter(published.iter().map(Published::payload_digest));
+        let payloads = client.public_payloads(&digests).await?;
         for (said, payload) in published.iter().zip(&payloads) {
             known.hear(said, payload).map_err(refused)?;
             copy(payload)?;

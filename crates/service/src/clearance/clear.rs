@@ -168,7 +168,7 @@ impl ClearanceService {
         submission: Uuid,
         decide: BoxFuture<'_, Result<T, ServiceError>>,
     ) -> Result<T, ServiceError> {
-        let shard = usize::from(submission.as_bytes()[15]) % self.deciding.len();
+        let shard = usize::from(submission.as_u128() as u16) % self.deciding.len();
         let _turn = self.deciding[shard].lock().await;
         let lease = format!("decide:{submission}");
         self.kernel.exclusive(&lease, decide).await

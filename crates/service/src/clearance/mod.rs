@@ -41,7 +41,7 @@ pub struct ClearanceService {
     pub(crate) notifications: Opaque<Arc<NotificationsService>>,
     intake: Opaque<Arc<IntakeService>>,
     /// Held while a due decision is made; submissions are sharded over the locks.
-    deciding: [tokio::sync::Mutex<()>; 64],
+    deciding: Box<[tokio::sync::Mutex<()>]>,
     /// Held while the copies of claimed content are flagged.
     followed_claims: tokio::sync::Mutex<duplicates::Followed>,
     /// Decisions that could not be made.
@@ -80,7 +80,8 @@ impl ClearanceService {
             identity: Opaque::new(Arc::clone(identity)),
             notifications: Opaque::new(Arc::clone(notifications)),
             intake: Opaque::new(Arc::clone(intake)),
-            deciding: std::array::from_fn(|_| tokio::sync::Mutex::new(())),
+            // So many that the members of one set rarely wait for each other.
+            deciding: (0..8192).map(|_| tokio::sync::Mutex::new(())).collect(),
             followed_claims: tokio::sync::Mutex::default(),
             failed_decisions: retries::Retries::new(),
             failed_statuses: retries::Retries::new(),

@@ -68,6 +68,8 @@ pub struct Kernel {
     pub(crate) streams: Limiter,
     /// The same for anonymous download links, so that they cannot starve signed-in users.
     pub(crate) link_streams: Limiter,
+    /// Downloads that keep decrypted files in memory before their turn.
+    pub(crate) read_ahead: Limiter,
     pub(crate) health: health::Health,
     policies: Opaque<RwLock<Arc<Policies>>>,
     policy_version: AtomicU64,
@@ -106,6 +108,7 @@ impl Kernel {
             closing: CancellationToken::new(),
             streams: Limiter::new(64),
             link_streams: Limiter::new(16),
+            read_ahead: Limiter::new(4),
             health: health::Health::default(),
             policies: Opaque::new(RwLock::new(policies)),
             policy_version: AtomicU64::new(0),

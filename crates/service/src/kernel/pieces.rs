@@ -38,7 +38,7 @@ pub(crate) fn send(
         };
         tokio::task::spawn_blocking(move || {
             let _turn = turn;
-            let pieces = Pieces { sender, runtime };
+            let pieces = Pieces { sender, runtime, sent: 0 };
             let written = write(Sink::with_capacity(PIECE_BYTES, pieces.clone()));
             if let Err(error) = &written {
                 tracing::error!(%error, "a response was cut short");
@@ -64,6 +64,8 @@ pub(crate) fn send(
 pub(crate) struct Pieces {
     sender: mpsc::Sender<io::Result<Bytes>>,
     runtime: Handle,
+    /// How many were written.
+    pub(crate) sent: u64,
 }
 
 impl Pieces {
@@ -77,6 +79,7 @@ impl Pieces {
 impl Write for Pieces {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.send(Ok(Bytes::copy_from_slice(bytes)))?;
+        self.sent += 1;
         Ok(bytes.len())
     }
 

@@ -20,12 +20,14 @@ use attestry_proof::{
 use attestry_store::{
     ledger::{Effect, EntryRecord, KeyRecord, SubmissionRecord},
     releases::{MemberRecord, ReleaseRecord, uses::ConsumerChange},
+    sets::in_sets,
 };
 use uuid::Uuid;
 
-use super::{ReleaseTold, ReleasesService};
+use super::{MEMBERS_PER_PAGE, ReleaseTold, ReleasesService};
 use crate::{
     ServiceError, boxed,
+    clearance::status::left_for_later,
     kernel::{
         authorize::{Action, Thing},
         genesis::timestamp,
@@ -149,6 +151,7 @@ impl ReleasesService {
         let subject = Subject::Submission(release.record.id);
         let (id, holder) = (release.record.id, caller.key.thumbprint());
         let taken = Effect::Consumer(ConsumerChange::TookAlong { release: id, holder });
+        Box::pin(self.publish_absences(id)).await?;
         Box::pin(self.journal_members(&release)).await?;
         let logged = self.kernel.state_sealed(subject, &payload, (vec![], vec![taken])).await?;
         let snapshot = self.position_for(&release.record).await?;
@@ -165,6 +168,21 @@ impl ReleasesService {
             is_by_link,
             is_for_plain_tools,
         })
+    }
+
+    /// A member may be absent only with a status under the download's checkpoint, and the job may not have run yet.
+    async fn publish_absences(&self, release: Uuid) -> Result<(), ServiceError> {
+        let mut after = None;
+        loop {
+            let page = self.members_after(release, after, MEMBERS_PER_PAGE).await?;
+            let absent = page.iter().filter(|it| !it.current).map(|it| it.member.submission);
+            let publish = async |id| left_for_later(id, self.clearance.publish_status(id).await);
+            in_sets(Vec::from_iter(absent.map(publish))).await;
+            match page.last().filter(|_| page.len() == MEMBERS_PER_PAGE as usize) {
+                Some(last) => after = Some(last.member.submission),
+                None => return Ok(()),
+            }
+        }
     }
 
     /// The log as of a checkpoint that witnesses cosigned, if all that a release has to show is under one; else

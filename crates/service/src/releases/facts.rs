@@ -14,12 +14,15 @@ use attestry_proof::{
         Facts, FactsAttachments, FactsMalformed, JointSignature, JointVerifier, SignedFacts,
     },
 };
-use attestry_store::ledger::StoredPayload;
-use attestry_vault::open_signed_payload;
+use attestry_store::ledger::{EntryRecord, StoredPayload};
+use attestry_vault::{KeysError, open_signed_payload};
 use uuid::Uuid;
 
 use super::ReleasesService;
-use crate::ServiceError;
+use crate::{
+    ServiceError,
+    kernel::statements::{EVENTS_PER_QUESTION, attestation_kind},
+};
 
 /// The attestations that have facts for consumers.
 const SHOWN: [AttestationKind; 4] = [
@@ -28,6 +31,13 @@ const SHOWN: [AttestationKind; 4] = [
     AttestationKind::OwnWork,
     AttestationKind::Effort,
 ];
+
+/// An attestation, with the contractor's signature over its facts if there is one.
+struct Shown {
+    entry: EntryRecord,
+    payload: Payload,
+    signature: Option<Vec<u8>>,
+}
 
 impl From<FactsMalformed> for ServiceError {
     fn from(error: FactsMalformed) -> Self {
@@ -74,21 +84,14 @@ impl ReleasesService {
         submission: Uuid,
         snapshot: &Snapshot,
     ) -> Result<(Vec<Vec<u8>>, HashSet<Thumbprint>), ServiceError> {
-        let positions = self.kernel.statements_about(submission).await?.positions(&SHOWN);
+        let newest = self.newest_shown(submission).await?;
+        let signers = newest.iter().map(|it| Thumbprint(it.entry.issuer)).collect();
         let mut sequence = Vec::new();
-        for (index, _) in positions.iter().filter(|(index, _)| index.0 < snapshot.head.size.0) {
-            let Some((digest, StoredPayload::Sealed { under, body })) =
-                self.kernel.ledger.payload(*index).await?
-            else {
-                return Err(ServiceError::Erased { submission });
-            };
-            let under = under.unwrap_or(submission);
-            let key = self.kernel.vault.existing_key(under).await?;
-            let (payload, signature) = open_signed_payload(&key, under, &digest, &body)?;
+        for Shown { entry, payload, signature } in newest {
+            let facts = Facts::of(&payload).filter(|_| entry.index.0 < snapshot.head.size.0);
+            let Some(facts) = facts else { continue };
             let joint = signature.as_deref().and_then(JointSignature::from_bytes);
             let by_contractor = signature.and_then(|it| it.try_into().ok());
-            let Some(facts) = Facts::of(&Payload::parse(&payload, true)?) else { continue };
-            let entry = self.kernel.entry(*index).await?;
             let message =
                 facts.to_be_signed(SignedStatement::parse_entry(&entry.entry)?.leaf_hash());
             // Verifiers of earlier releases do not know joint signatures, and rely on this one.
@@ -100,6 +103,37 @@ impl ReleasesService {
             let facts = Some(SignedFacts { facts, by_contractor, by_service });
             sequence.push(FactsAttachments { facts, joint }.attach_to(&envelope)?);
         }
-        Ok((sequence, positions.into_iter().map(|(_, issuer)| issuer).collect()))
+        Ok((sequence, signers))
+    }
+
+    /// The newest attestation of each kind in [`SHOWN`], in log order. The service's own statements are not decrypted.
+    async fn newest_shown(&self, submission: Uuid) -> Result<Vec<Shown>, ServiceError> {
+        let mut entries = self.kernel.all_entries_about(submission).await?;
+        entries.retain(|it| self.kernel.log.service_key(Thumbprint(it.issuer)).is_none());
+        let (mut missing, mut found) = (SHOWN.to_vec(), Vec::new());
+        while !missing.is_empty() && !entries.is_empty() {
+            let page = entries.split_off(entries.len().saturating_sub(EVENTS_PER_QUESTION));
+            let indices = Vec::from_iter(page.iter().map(|entry| entry.index));
+            let stored = self.kernel.ledger.payloads(&indices).await?;
+            for (entry, stored) in page.into_iter().zip(stored).rev() {
+                let Some((digest, StoredPayload::Sealed { under, body })) = stored else {
+                    continue;
+                };
+                let under = under.unwrap_or(submission);
+                let key = match self.kernel.vault.existing_key(under).await {
+                    Err(KeysError::Destroyed { .. }) => continue,
+                    key => key?,
+                };
+                let (payload, signature) = open_signed_payload(&key, under, &digest, &body)?;
+                let payload = Payload::parse(&payload, true)?;
+                if let Some(at) =
+                    missing.iter().position(|it| Some(*it) == attestation_kind(&payload))
+                {
+                    missing.swap_remove(at);
+                    found.insert(0, Shown { entry, payload, signature });
+                }
+            }
+        }
+        Ok(found)
     }
 }

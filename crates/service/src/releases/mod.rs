@@ -1,6 +1,7 @@
 //! Releases: cleared submissions that go to consumers together, under one signed commitment.
 
 pub mod agreements;
+mod ahead;
 mod announce;
 pub(crate) mod availability;
 #[doc(hidden)]
@@ -89,6 +90,8 @@ pub struct ReleasesService {
     clearance: Opaque<Arc<ClearanceService>>,
     /// The state of the legal holds of which recipients were last notified.
     holds_notified: tokio::sync::Mutex<Option<(i64, i64)>>,
+    /// Members in which a download broke off for a reason other than its recipient.
+    suspects: Opaque<crate::kernel::sync::Mutex<std::collections::HashSet<Uuid>>>,
 }
 
 impl ReleasesService {
@@ -108,6 +111,9 @@ impl ReleasesService {
             intake: Opaque::new(Arc::clone(intake)),
             clearance: Opaque::new(Arc::clone(clearance)),
             holds_notified: tokio::sync::Mutex::default(),
+            suspects: Opaque::new(
+                crate::kernel::sync::Mutex::new(std::collections::HashSet::new()),
+            ),
         })
     }
 }

@@ -3,11 +3,11 @@
 //! First `statements/` and `checkpoint`, for plain tools with `members.jsonl` before them; then for each
 //! member in ascending order `openings/<id>` (a line of `openings.jsonl`), `attestations/<id>` (signed
 //! envelopes with their facts, one after the other) and its files.
-//! Members that may not be handed over any more have the published words about them instead.
+//! Members that may not be handed over any more have the published words about them instead. A damaged one is left out.
 
 use std::{
     collections::HashSet,
-    io::{self, Read, Write},
+    io::{self, Read, Write as _},
     sync::Arc,
 };
 
@@ -16,6 +16,7 @@ use attestry_proof::{
     key::Thumbprint,
     manifest::{Manifest, Role},
     release::{LINE_BYTES, Member, MemberOpenings},
+    size::TreeSize,
 };
 use attestry_store::{ledger::SubmissionRecord, releases::MemberRecord};
 use attestry_vault::ObjectError;
@@ -27,6 +28,7 @@ use uuid::Uuid;
 
 use super::{
     MEMBERS_PER_PAGE, ReleasesService,
+    ahead::Loaded,
     delivery::{DeliveryRecord, MEMBERS_PER_RECORD},
     evidence::{Download, Proven},
 };
@@ -52,6 +54,7 @@ impl ReleasesService {
         let turns =
             if download.is_by_link { &self.kernel.link_streams } else { &self.kernel.streams };
         pieces::send(turns.clone(), move |sink| {
+            let download = Arc::new(download);
             let mut archive = Archive { builder: Builder::new(sink), runtime };
             let mut delivery = DeliveryRecord::new(&self, &download);
             self.write_release(&download, &mut delivery, &mut archive)?;
@@ -62,14 +65,14 @@ impl ReleasesService {
     }
 
     fn write_release(
-        &self,
-        download: &Download,
+        self: &Arc<Self>,
+        download: &Arc<Download>,
         delivery: &mut DeliveryRecord<'_>,
-        archive: &mut Archive<impl Write>,
+        archive: &mut Archive,
     ) -> io::Result<()> {
         // Until its first page is recorded, a download counts for every member.
         let release = download.release.record.id;
-        let mut page = Vec::new();
+        let (mut page, mut read_at) = (Vec::new(), Some(archive.wait(self.committed_size())?));
         for id in &download.again {
             page.extend(archive.wait(self.member_now(release, *id))?);
         }
@@ -85,17 +88,36 @@ impl ReleasesService {
         self.write_words(download, archive)?;
         // After the words: whoever has this checkpoint knows that all other members are still as released.
         archive.add("checkpoint", &download.snapshot.note)?;
-        let mut known = HashSet::new();
+        let (mut known, memory) = (HashSet::new(), self.kernel.read_ahead.try_acquire());
         loop {
-            for MemberRecord { member, .. } in &page {
-                let id = member.submission;
+            let mut ahead = self.load_ahead(download, &page, memory.is_some());
+            for MemberRecord { member, current } in &page {
+                let (id, loaded) =
+                    (member.submission, archive.runtime.block_on(ahead.next()).flatten());
                 archive.wait(self.require_entitled(download))?;
                 // It may have lost its clearance while others were sent.
-                let is_current =
-                    archive.wait(self.member_now(release, id))?.is_some_and(|it| it.current);
-                if delivery.admits(id, is_current) {
-                    self.write_member(member, download, &mut known, archive)?;
+                let is_current = match archive.wait(self.is_unchanged(&mut read_at))? {
+                    true => *current,
+                    false => {
+                        archive.wait(self.member_now(release, id))?.is_some_and(|it| it.current)
+                    }
+                };
+                let loaded = match delivery.admits(id, is_current) {
+                    true => archive.wait(self.unless_damaged(member, loaded, download))?,
+                    false => None,
+                };
+                if let Some(loaded) = loaded {
+                    let state = (&mut known, &mut read_at);
+                    self.write_member((member, loaded), download, state, archive).inspect_err(
+                        |error| {
+                            // A recipient that has gone, or is too slow, causes an error of another kind.
+                            if error.kind() == io::ErrorKind::Other {
+                                self.suspects.lock().insert(id);
+                            }
+                        },
+                    )?;
                 } else {
+                    delivery.admits(id, false);
                     archive.add_statements(archive.wait(self.words_since(download, id))?)?;
                 }
             }
@@ -103,10 +125,25 @@ impl ReleasesService {
                 return Ok(());
             }
             let after = page.last().map(|it| it.member.submission);
+            read_at = Some(archive.wait(self.committed_size())?);
             page = archive.wait(self.members_after(release, after, MEMBERS_PER_RECORD))?;
             has_more = page.len() == MEMBERS_PER_RECORD as usize;
             archive.wait(delivery.begin_page(&[], &page))?;
         }
+    }
+
+    /// The size of the log in the database, where another node may have appended.
+    async fn committed_size(&self) -> Result<TreeSize, ServiceError> {
+        Ok(self.kernel.ledger.head().await?.map_or(TreeSize(0), |head| head.size))
+    }
+
+    /// Whether the log still has the size at which a page was read. A member loses its clearance only with an entry. Once the
+    /// log has grown, the size is forgotten.
+    async fn is_unchanged(&self, read_at: &mut Option<TreeSize>) -> Result<bool, ServiceError> {
+        if read_at.is_some() && *read_at != Some(self.committed_size().await?) {
+            *read_at = None;
+        }
+        Ok(read_at.is_some())
     }
 
     async fn member_now(
@@ -124,11 +161,7 @@ impl ReleasesService {
 
     /// The list of members, unless it is there already; and the checkpoint under a name of its own, since
     /// whoever goes on writes over the first one, which proves what came with it.
-    fn write_for_plain_tools(
-        &self,
-        download: &Download,
-        archive: &mut Archive<impl Write>,
-    ) -> io::Result<()> {
+    fn write_for_plain_tools(&self, download: &Download, archive: &mut Archive) -> io::Result<()> {
         if download.after.is_none() {
             let (after, page, runtime) = (None, Bytes::new(), archive.runtime.clone());
             let lines = Lines { service: self, download, after, page, runtime };
@@ -161,11 +194,7 @@ impl ReleasesService {
     }
 
     /// The published words about members that are not handed over, wherever the download begins.
-    fn write_words(
-        &self,
-        download: &Download,
-        archive: &mut Archive<impl Write>,
-    ) -> io::Result<()> {
+    fn write_words(&self, download: &Download, archive: &mut Archive) -> io::Result<()> {
         let (release, mut after) = (download.release.record.id, None);
         loop {
             let page = archive.wait(self.members_after(release, after, MEMBERS_PER_PAGE))?;
@@ -200,25 +229,24 @@ impl ReleasesService {
 
     fn write_member(
         &self,
-        member: &Member,
+        (member, loaded): (&Member, Loaded),
         download: &Download,
-        known: &mut HashSet<Thumbprint>,
-        archive: &mut Archive<impl Write>,
+        (known, read_at): (&mut HashSet<Thumbprint>, &mut Option<TreeSize>),
+        archive: &mut Archive,
     ) -> io::Result<()> {
-        let id = member.submission;
-        let (openings, _turn) = archive.wait(self.openings_of(member, download.is_by_link))?;
-        let (attestations, keys) =
-            archive.wait(self.released_attestations(id, &download.snapshot))?;
-        for key in keys {
+        let (id, checked_at) = (member.submission, archive.pieces_sent());
+        let (openings, _turn) = match loaded.openings {
+            Some(openings) => (openings, ListsTurn::default()),
+            None => archive.wait(self.openings_of(member, download.is_by_link))?,
+        };
+        for key in loaded.signers {
             if known.insert(key) {
                 let statements = self.key_evidence(key, &download.snapshot);
                 archive.add_statements(archive.wait(statements)?)?;
             }
         }
-        for record in archive.wait(self.records_of(&[id]))? {
-            archive.add_statements(archive.wait(self.narrowing_status(download, &record))?)?;
-        }
-        archive.add(&format!("attestations/{id}"), &attestations.concat())?;
+        archive.add_statements(loaded.narrowing)?;
+        archive.add(&format!("attestations/{id}"), &loaded.attestations)?;
         archive.add(&format!("openings/{id}"), &openings.to_line())?;
         let begun = download.begun.filter(|begun| begun.submission == id);
         let (whole, bytes) = begun.map_or((0, 0), |begun| (begun.files, begun.bytes));
@@ -227,7 +255,16 @@ impl ReleasesService {
         for (number, (role, file)) in files.enumerate().skip(whole) {
             let path = format!("submissions/{id}/{}/{}", role.as_str(), file.path);
             let from = if number == whole { bytes.min(file.size) } else { 0 };
-            archive.wait(self.require_current(download, member))?;
+            let content = loaded.files.get(number);
+            // Time has passed since the member was checked only if it waited for the database or for the recipient.
+            let has_waited = content.is_none() || archive.pieces_sent() != checked_at;
+            if has_waited && !archive.wait(self.is_unchanged(read_at))? {
+                archive.wait(self.require_current(download, member))?;
+            }
+            if let Some(content) = content {
+                archive.add(&path, &content[from as usize..])?;
+                continue;
+            }
             let rest = Some(from..file.size);
             let opened = archive
                 .wait(async { Ok(self.kernel.vault.open_file(id, file.sha256, rest).await?) })?;
@@ -268,12 +305,16 @@ impl ReleasesService {
 }
 
 /// The archive, and what waits for the stores.
-struct Archive<W: Write> {
-    builder: Builder<W>,
+struct Archive {
+    builder: Builder<pieces::Sink>,
     runtime: Handle,
 }
 
-impl<W: Write> Archive<W> {
+impl Archive {
+    fn pieces_sent(&self) -> u64 {
+        self.builder.get_ref().get_ref().sent
+    }
+
     fn wait<T>(&self, answer: impl Future<Output = Result<T, ServiceError>>) -> io::Result<T> {
         self.runtime.block_on(answer).map_err(io::Error::other)
     }

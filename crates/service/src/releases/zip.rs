@@ -74,10 +74,7 @@ impl ReleasesService {
             return Err(ServiceError::Malformed { what: "download", reason });
         }
         let members = self.members_after(release.record.id, None, MEMBERS_MAX).await?;
-        // A member may be absent only with a status under the archive's checkpoint, and the job may not have run yet.
-        for record in members.iter().filter(|record| !record.current) {
-            Box::pin(self.clearance.publish_status(record.member.submission)).await?;
-        }
+
         let download = self.download_release(caller, (program, version), None, session).await?;
         Ok(ZipDownload { download, members })
     }

@@ -9,19 +9,44 @@ use sqlx::{AssertSqlSafe, Column as _, Error, Executor as _, SqlSafeStr as _, St
 
 use super::{
     Columns, Pool, Row, Value, dialect,
-    query::{Statement, Wanted},
+    query::{Outcome, Statement, Wanted},
     sets::SET_SIZE,
 };
 
 /// With more, a merged statement is slow to prepare, and the query already works on a set.
 const PARAMETERS_MAX: usize = 64;
 
-/// Whether a statement only reads, and is worth merging.
+/// Whether a statement is a read that is worth merging, or a plain write.
 pub(super) fn is_mergeable(statement: &Statement, wanted: Wanted) -> bool {
     let sql = statement.sql.as_str().trim_start();
+    if wanted == Wanted::Count {
+        return ["INSERT", "UPDATE", "DELETE"].iter().any(|verb| sql.starts_with(verb));
+    }
     let is_read =
         sql.starts_with("SELECT") || sql.starts_with("WITH") && !sql.contains("RETURNING");
-    is_read && wanted != Wanted::Count && statement.values.len() <= PARAMETERS_MAX
+    is_read && statement.values.len() <= PARAMETERS_MAX
+}
+
+/// Runs writes in one transaction. After the outer error, none has happened. A failed commit is each one's own error, because
+/// it may have happened.
+pub(super) async fn write(
+    pool: &Pool,
+    statements: Vec<Statement>,
+) -> Result<Vec<Result<Outcome, Error>>, Error> {
+    let statements = match <[Statement; 1]>::try_from(statements) {
+        Ok([only]) => return Ok(vec![only.alone(pool, Wanted::Count).await]),
+        Err(statements) => statements,
+    };
+    let (mut session, mut outcomes) = (pool.begin().await?, Vec::new());
+    for statement in statements {
+        outcomes.push(statement.on(&mut session, Wanted::Count).await?);
+    }
+    let failure = session.commit().await.err().map(|error| error.to_string());
+    let settled = |outcome| match &failure {
+        None => Ok(outcome),
+        Some(reason) => Err(Error::Io(std::io::Error::other(reason.clone()))),
+    };
+    Ok(outcomes.into_iter().map(settled).collect())
 }
 
 /// The rows of each statement. All have the same SQL, and there are at most [`SET_SIZE`].

@@ -63,7 +63,7 @@ impl<'c> From<&'c mut Connection> for Executor<'c> {
 
 /// What a statement produced.
 pub(crate) struct Outcome {
-    affected: u64,
+    pub(super) affected: u64,
     pub(super) rows: Vec<Row>,
 }
 
@@ -157,9 +157,9 @@ impl Statement {
         Box::pin(async move {
             if let Some(member) = Member::current()
                 && merge::is_mergeable(&self, wanted)
-                && let Some(rows) = member.read(pool, self.clone(), wanted).await
+                && let Some(outcome) = member.run(pool, self.clone(), wanted).await
             {
-                return Ok(Outcome { affected: 0, rows });
+                return outcome;
             }
             self.alone(pool, wanted).await
         })

@@ -1,7 +1,8 @@
-//! Runs the same work for many items, and merges their reads.
+//! Runs the same work for many items, and merges their reads and their commits.
 //!
 //! The work is written for one item. Its reads wait until the other members of its set have asked too, and those with the
-//! same SQL then run as one statement. Nothing is cached: every read runs after it was asked for. Writes are not merged.
+//! same SQL then run as one statement. Nothing is cached: every read runs after it was asked for. Writes of one statement each
+//! share a transaction, and return when it is committed.
 
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -17,8 +18,8 @@ use sqlx::Error;
 use tokio::sync::{Notify, oneshot};
 
 use super::{
-    Pool, Row, merge,
-    query::{Statement, Wanted},
+    Pool, merge,
+    query::{Outcome, Statement, Wanted},
 };
 
 /// Items whose reads are merged.
@@ -54,12 +55,12 @@ struct State {
     expected: u64,
 }
 
-/// Reads that differ only in their parameters.
+/// Statements that differ only in their parameters.
 struct Group {
     pool: Pool,
     wanted: Wanted,
     statements: Vec<Statement>,
-    replies: Vec<oneshot::Sender<Vec<Row>>>,
+    replies: Vec<oneshot::Sender<Result<Outcome, Error>>>,
 }
 
 /// Like `join_all`, for any number of futures that read from the stores. At most 256 are in progress at a time.
@@ -130,13 +131,13 @@ impl Member {
     }
 
     /// `None` if the merged statement failed. The caller then runs its own, so that an error reaches only whom it concerns.
-    pub(super) async fn read(
+    pub(super) async fn run(
         &self,
         pool: &Pool,
         statement: Statement,
         wanted: Wanted,
-    ) -> Option<Vec<Row>> {
-        let (reply, rows) = oneshot::channel();
+    ) -> Option<Result<Outcome, Error>> {
+        let (reply, outcome) = oneshot::channel();
         self.update(|state| {
             state.reading |= self.bit;
             let fits = |it: &&mut Group| {
@@ -158,7 +159,7 @@ impl Member {
                 }),
             }
         });
-        rows.await.ok()
+        outcome.await.ok()
     }
 
     fn update(&self, change: impl FnOnce(&mut State)) {
@@ -205,10 +206,16 @@ impl Set {
 
 impl Group {
     async fn run(self) {
-        match merge::fetch(&self.pool, self.statements, self.wanted).await {
-            Ok(results) => {
-                for (reply, rows) in self.replies.into_iter().zip(results) {
-                    let _cancelled = reply.send(rows);
+        let outcomes = match self.wanted {
+            Wanted::Count => merge::write(&self.pool, self.statements).await,
+            wanted => merge::fetch(&self.pool, self.statements, wanted).await.map(|results| {
+                results.into_iter().map(|rows| Ok(Outcome { affected: 0, rows })).collect()
+            }),
+        };
+        match outcomes {
+            Ok(outcomes) => {
+                for (reply, outcome) in self.replies.into_iter().zip(outcomes) {
+                    let _cancelled = reply.send(outcome);
                 }
             }
             Err(Error::Database(_)) => {
@@ -224,7 +231,7 @@ mod tests {
     use sqlx::sqlite::SqlitePoolOptions;
 
     use super::*;
-    use crate::db;
+    use crate::db::{self, Row};
 
     async fn pool() -> Pool {
         let pool =
@@ -265,6 +272,22 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[tokio::test]
+    async fn each_write_of_a_set_happens_once_and_reports_its_own_outcome() {
+        let pool = &pool().await;
+        for failing in [-1, 2] {
+            let write = |key: i64| async move {
+                let sql = "UPDATE t SET n = n + abs(?) WHERE k = ?";
+                let step = if key == failing { i64::MIN } else { 100 };
+                db::query(sql).bind(step).bind(key).execute(pool).await.ok().map(|it| it.affected)
+            };
+            let second = (failing != 2).then_some(1);
+            assert_eq!(in_sets((0..4).map(write)).await, [Some(0), Some(3), second, Some(0)]);
+        }
+        let values = db::query_scalar::<i64>("SELECT n FROM t ORDER BY n").fetch_all(pool).await;
+        assert_eq!(values.unwrap(), [109, 195, 202, 207]);
     }
 
     #[tokio::test]

@@ -6,6 +6,7 @@ mod pdf;
 mod walk;
 mod zipped;
 
+use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -118,9 +119,8 @@ impl Inputs {
     fn add_pack(&mut self, file: &Found, jobs: NonZeroUsize) -> Result<(), InputError> {
         let found = pack::read(&file.path, &pack::Limits::default())?;
         if found.is_combined {
-            let is_own = |name: &str| name == combined::INDEX || name == combined::SIGNATURE;
             for (name, bytes) in &found.entries {
-                if !is_own(name) && !name.starts_with(POLICIES) {
+                if is_shared_evidence(name) {
                     self.add(format!("{}/{name}", file.name), classify(name, bytes), None);
                 }
             }
@@ -150,6 +150,21 @@ impl Inputs {
         let mut inputs = Self::default();
         inputs.add_entries(name, &found.entries, given, NonZeroUsize::MIN);
         Ok(inputs)
+    }
+
+    /// The statuses of one member of a compact pack, with the pack's own statements and checkpoint.
+    pub(crate) fn of_statuses(
+        own: &BTreeMap<String, Vec<u8>>,
+        name: &str,
+        statuses: &[&[u8]],
+    ) -> Self {
+        let mut inputs = Self::default();
+        for (name, bytes) in own.iter().filter(|(name, _)| is_shared_evidence(name)) {
+            inputs.add(name.clone(), classify(name, bytes), None);
+        }
+        let statuses = statuses.iter().map(|it| it.to_vec()).collect();
+        inputs.add(name.to_owned(), Content::Statements(statuses), None);
+        inputs
     }
 
     fn add_entries(
@@ -202,6 +217,11 @@ impl Inputs {
             Content::Pack | Content::Unknown => self.ignored.push(name),
         }
     }
+}
+
+/// Whether a file that was read from a combined pack is judged by itself, and not with the index or a member.
+fn is_shared_evidence(name: &str) -> bool {
+    name != combined::INDEX && name != combined::SIGNATURE && !name.starts_with(POLICIES)
 }
 
 /// The digest that a file goes by: 64 hex digits before its extension.

@@ -53,6 +53,10 @@ struct FormatQuery {
 struct MatterQuery {
     /// Whether a case's pack for `legal` has the whole matter, as it is now. By default it does, unless `at` is given.
     matter: Option<bool>,
+    /// For a case and the reader `claimant`: the compact package, which has only the public statuses of each submission.
+    /// Verifiers before 0.1.4 do not read it; its own `verify.html` does.
+    #[serde(default)]
+    compact: bool,
 }
 
 impl FormatQuery {
@@ -128,13 +132,16 @@ async fn combined_pack(
     State(app): App,
     Query(format): Query<FormatQuery>,
     Query(purpose): Query<PurposeQuery>,
-    Query(MatterQuery { matter }): Query<MatterQuery>,
+    Query(MatterQuery { matter, compact }): Query<MatterQuery>,
     body: SignedBody,
 ) -> Result<Response, Problem> {
     let stated = purpose.stated_in(body.session.as_ref())?;
     let CombinedPackRequest { of, reader, natives, at } = json_body(&body.bytes)?;
     let is_for_claimant =
         reader == attestry_api::legal::matters::CLAIMANT && matches!(of, PackSubject::Case(_));
+    if compact && !is_for_claimant {
+        return Err(Problem::malformed("only the claimant's package of a case has a compact form"));
+    }
     let request = PackQuery { natives, redact_for: Some(reader).filter(|_| !is_for_claimant), at }
         .request()?;
     let has_matter =
@@ -159,7 +166,13 @@ async fn combined_pack(
                 .response_package(
                     caller,
                     case,
-                    PackageRequest { is_for_claimant, natives, at: request.at, format },
+                    PackageRequest {
+                        is_for_claimant,
+                        is_compact: compact,
+                        natives,
+                        at: request.at,
+                        format,
+                    },
                     &stated,
                 )
                 .await?

@@ -1,14 +1,16 @@
 //! Entries, and what proves them.
 
 use attestry_api::{problem::Problem, transparency::entries::EntryInfo};
+use attestry_platform::limits::STATEMENTS_ASKED_MAX;
 use attestry_proof::{
-    cose::{Attachments, SignedStatement, Subject},
+    cose::{Attachments, SignedStatement, Subject, statement::MAX_PAYLOAD_BYTES},
     size::{LeafIndex, TreeSize},
 };
 use attestry_service::{
     ServiceError,
     kernel::authorize::{Action, Thing},
 };
+use attestry_store::sets::try_in_sets;
 use axum::{
     Json,
     extract::{FromRequestParts as _, Path, Query, Request, State},
@@ -32,6 +34,7 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(entry))
         .routes(routes!(proof))
         .routes(routes!(transparent_statement))
+        .routes(routes!(transparent_statements))
         .routes(routes!(payload))
 }
 
@@ -51,7 +54,7 @@ async fn entry(
     request: Request,
 ) -> Result<Json<EntryInfo>, Problem> {
     let (index, statement) = statement(&app, &index).await?;
-    require_reader(&app, &statement, request).await?;
+    require_reader(&app, &[&statement], request).await?;
     let header = statement.header();
     Ok(Json(EntryInfo {
         index: index.0,
@@ -113,20 +116,75 @@ async fn transparent_statement(
     request: Request,
 ) -> Result<Response, Problem> {
     let (index, statement) = statement(&app, &index).await?;
-    require_reader(&app, &statement, request).await?;
+    require_reader(&app, &[&statement], request).await?;
+    let attachments = attachments(&app, index, &statement, wait.wait).await?;
+    let bytes = attachments.encode(&statement).map_err(ServiceError::from)?;
+    Ok(([(header::CONTENT_TYPE, HeaderValue::from_static(COSE))], bytes).into_response())
+}
+
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct Positions {
+    /// Up to 64 positions, separated by commas.
+    entries: String,
+}
+
+/// Get several transparent statements as a CBOR sequence, in the order of the request.
+///
+/// A published statement also has its payload attached.
+#[utoipa::path(
+    get, path = "/api/v1/transparent-statements", tag = "Entries", params(Positions, Wait),
+    responses(
+        (status = 200, body = Vec<u8>, content_type = "application/cbor-seq", description = "The transparent statements"),
+        (status = 400, body = Problem, description = "Too many positions"),
+        (status = 401, body = Problem, description = "This log restricts encrypted entries to members"),
+        (status = 404, body = Problem, description = "One of the entries does not exist, or no checkpoint covers it yet"),
+    )
+)]
+async fn transparent_statements(
+    State(app): App,
+    Query(Positions { entries }): Query<Positions>,
+    Query(wait): Query<Wait>,
+    request: Request,
+) -> Result<Response, Problem> {
+    if entries.split(',').count() > STATEMENTS_ASKED_MAX {
+        return Err(Problem::malformed(format!(
+            "ask for at most {STATEMENTS_ASKED_MAX} entries at a time"
+        )));
+    }
+    let found =
+        try_in_sets(Vec::from_iter(entries.split(',').map(|it| statement(&app, it)))).await?;
+    require_reader(&app, &Vec::from_iter(found.iter().map(|(_, it)| it)), request).await?;
+    let prove = async |(index, statement): &(LeafIndex, SignedStatement)| {
+        let mut attachments = attachments(&app, *index, statement, wait.wait).await?;
+        if !statement.header().content_type.is_sealed() {
+            let payload = app.service.kernel.public_payload(statement.payload_digest()).await?;
+            attachments.payload = Some(payload).filter(|it| it.len() <= MAX_PAYLOAD_BYTES);
+        }
+        Ok::<_, Problem>(attachments.encode(statement).map_err(ServiceError::from)?)
+    };
+    let sequence = try_in_sets(Vec::from_iter(found.iter().map(prove))).await?.concat();
+    let kind = HeaderValue::from_static("application/cbor-seq");
+    Ok(([(header::CONTENT_TYPE, kind)], sequence).into_response())
+}
+
+async fn attachments(
+    app: &AppState,
+    index: LeafIndex,
+    statement: &SignedStatement,
+    wait: bool,
+) -> Result<Attachments, Problem> {
     let issuer = statement.header().issuer;
     let issuer_key = match app.service.log().service_key(issuer) {
         Some(service) => service,
         None => app.service.kernel.key(issuer).await?.key,
     };
-    let attachments = Attachments {
+    Ok(Attachments {
         receipts: vec![app.service.log().receipt(index).await.map_err(ServiceError::from)?],
         issuer_key: Some(issuer_key),
-        log_proof: Some(checkpointed_proof(&app, index, wait.wait).await?),
+        log_proof: Some(checkpointed_proof(app, index, wait).await?),
         payload: app.service.kernel.status_record(index, statement.header()).await?,
-    };
-    let bytes = attachments.encode(&statement).map_err(ServiceError::from)?;
-    Ok(([(header::CONTENT_TYPE, HeaderValue::from_static(COSE))], bytes).into_response())
+    })
 }
 
 /// Get the exact bytes that the statement commits to (the submission's owner, and roles that may
@@ -168,13 +226,15 @@ async fn payload(
 /// service publishes is what verifiers derive keys from, so anybody reads that.
 async fn require_reader(
     app: &AppState,
-    statement: &SignedStatement,
+    statements: &[&SignedStatement],
     request: Request,
 ) -> Result<(), Problem> {
-    if !statement.header().content_type.is_sealed() {
-        return Ok(app.service.authorize(None, Action::ReadLog, Thing::Log)?);
+    let sealed = statements.iter().copied().filter(|it| it.header().content_type.is_sealed());
+    let sealed = Vec::from_iter(sealed);
+    if sealed.len() < statements.len() {
+        app.service.authorize(None, Action::ReadLog, Thing::Log)?;
     }
-    require_member(app, Some(statement), request).await
+    if sealed.is_empty() { Ok(()) } else { require_member(app, &sealed, request).await }
 }
 
 /// Entries are for everybody if the rules say so, else for members.
@@ -182,12 +242,12 @@ pub(in crate::routes) async fn may_read_entries(
     app: &AppState,
     request: Request,
 ) -> Result<(), Problem> {
-    require_member(app, None, request).await
+    require_member(app, &[], request).await
 }
 
 async fn require_member(
     app: &AppState,
-    statement: Option<&SignedStatement>,
+    statements: &[&SignedStatement],
     request: Request,
 ) -> Result<(), Problem> {
     if app.service.authorize(None, Action::ReadEntries, Thing::Log).is_ok() {
@@ -196,7 +256,8 @@ async fn require_member(
     let (mut parts, _body) = request.into_parts();
     let caller = Caller::from_request_parts(&mut parts, app).await?;
     // Restricted staff can still acknowledge a legal hold, and need its receipt.
-    let is_own = statement.is_some_and(|it| it.header().issuer == caller.key.key.thumbprint());
+    let own = caller.key.key.thumbprint();
+    let is_own = !statements.is_empty() && statements.iter().all(|it| it.header().issuer == own);
     if is_own && app.service.key_restriction(&caller.key).is_some() {
         return Ok(());
     }

@@ -4,8 +4,10 @@ use attestry_api::{
     problem::Problem,
     transparency::log::{About, ClauseSetInfo, Consistency},
 };
+use attestry_platform::limits::STATEMENTS_ASKED_MAX;
 use attestry_proof::{hash::Hash, payload::succession::Succession, size::TreeSize};
 use attestry_service::ServiceError;
+use attestry_store::sets::try_in_sets;
 use axum::{
     Json,
     extract::{Path, Query, State},
@@ -23,7 +25,9 @@ pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(about))
         .routes(routes!(consistency))
         .routes(routes!(published_payload))
+        .routes(routes!(published_payloads))
         .routes(routes!(clause_text))
+        .routes(routes!(clause_texts))
 }
 
 /// A log, its keys, and the restores that it continues.
@@ -147,6 +151,38 @@ async fn published_payload(
         .into_response())
 }
 
+#[derive(Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct Digests {
+    /// Up to 64 SHA-256 hashes in hex, separated by commas.
+    sha256: String,
+}
+
+/// Get the exact texts of several published payloads, in the order of the request.
+#[utoipa::path(
+    get, path = "/api/v1/payloads", tag = "Log", params(Digests),
+    responses(
+        (status = 200, body = Vec<String>, description = "The payloads"),
+        (status = 400, body = Problem, description = "Too many hashes, or a malformed one"),
+        (status = 404, body = Problem, description = "One of the payloads does not exist"),
+    )
+)]
+async fn published_payloads(
+    State(app): App,
+    _: ReadsLog,
+    Query(Digests { sha256 }): Query<Digests>,
+) -> Result<Json<Vec<String>>, Problem> {
+    if sha256.split(',').count() > STATEMENTS_ASKED_MAX {
+        return Err(Problem::malformed(format!(
+            "ask for at most {STATEMENTS_ASKED_MAX} payloads at a time"
+        )));
+    }
+    let digests = sha256.split(',').map(digest).collect::<Result<Vec<_>, _>>()?;
+    let reads = Vec::from_iter(digests.into_iter().map(|it| app.service.kernel.public_payload(it)));
+    let payloads = try_in_sets(reads).await?;
+    Ok(Json(payloads.iter().map(|it| String::from_utf8_lossy(it).into_owned()).collect()))
+}
+
 /// Get the exact text of a clause set.
 #[utoipa::path(
     get, path = "/api/v1/clauses/{set}/{version}/{locale}", tag = "Log",
@@ -171,6 +207,16 @@ async fn clause_text(
         .ok_or_else(|| Problem::not_found("no such clause set; GET /api/v1/log lists them"))?;
     let kind = HeaderValue::from_static("text/markdown; charset=utf-8");
     Ok(([(header::CONTENT_TYPE, kind)], found.content().to_owned()).into_response())
+}
+
+/// Get the exact texts of all clause sets, in the order in which `GET /api/v1/log` lists them.
+#[utoipa::path(
+    get, path = "/api/v1/clause-texts", tag = "Log",
+    responses((status = 200, body = Vec<String>, description = "The texts"))
+)]
+async fn clause_texts(State(app): App, _: ReadsLog) -> Json<Vec<String>> {
+    let policies = app.service.policies();
+    Json(policies.clauses().texts().iter().map(|text| text.content().to_owned()).collect())
 }
 
 pub(in crate::routes) fn digest(hex: &str) -> Result<Hash, Problem> {

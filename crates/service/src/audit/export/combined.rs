@@ -62,6 +62,8 @@ pub struct CombinedPack {
     pub(super) chosen: Chosen,
     pub(super) gathering: Gathering,
     pub(super) matter: Option<Package>,
+    /// Whether it has only its members' public statuses.
+    pub(super) is_compact: bool,
     /// The cases whose claimant this pack is for, each with the number of its steps. They record its hash.
     pub(super) answers: Vec<(Uuid, usize)>,
     pub(super) progress: progress::Shared,
@@ -220,6 +222,7 @@ impl AuditService {
             stated_without_files,
             chosen,
             gathering,
+            is_compact: matter.as_ref().is_some_and(|it| it.is_compact),
             matter,
             answers,
         })

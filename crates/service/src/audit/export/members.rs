@@ -104,7 +104,17 @@ impl Members<'_> {
         Ok(member)
     }
 
-    fn log(self, ids: &[Uuid]) -> Result<(), ServiceError> {
+    /// Notes a member that is left out because it is damaged. Any other error ends the pack.
+    pub(super) fn leave_out(self, id: Uuid, error: ServiceError) -> io::Result<()> {
+        if !error.is_damage() {
+            return Err(io::Error::other(error));
+        }
+        tracing::error!(submission = %id, %error, "left out of a pack, because it cannot be read; run attestry fsck");
+        self.pack.progress.lock().failed.push(id);
+        Ok(())
+    }
+
+    pub(super) fn log(self, ids: &[Uuid]) -> Result<(), ServiceError> {
         let (CombinedPack { officer, stated, stated_without_files, gathering, .. }, act) =
             (self.pack, (AccessAct::Export, AccessObject::Record));
         let log = |id: &Uuid| {

@@ -11,6 +11,7 @@ mod people;
 mod progress;
 mod read_ahead;
 mod scope;
+mod statuses;
 mod stream;
 mod writer;
 

@@ -22,7 +22,7 @@ use crate::{
     audit::AuditService,
     boxed,
     kernel::access::Stated,
-    legal::cases::response::{Package, STATUS_PROOFS_MAX},
+    legal::cases::response::{Depth, Package, STATUS_PROOFS_MAX},
 };
 
 /// Which package of a case is wanted.
@@ -30,6 +30,8 @@ use crate::{
 pub struct PackageRequest {
     /// Whether it is for the other side, instead of the operator's counsel.
     pub is_for_claimant: bool,
+    /// Whether the claimant's package has only the submissions' public statuses.
+    pub is_compact: bool,
     /// Whether the submissions' files are included.
     pub natives: bool,
     /// The log size for the submissions' packs. The matter is always as it is now.
@@ -48,7 +50,7 @@ impl AuditService {
         request: PackageRequest,
         stated: &Stated,
     ) -> Result<CombinedPack, ServiceError> {
-        let PackageRequest { is_for_claimant, natives, at, format } = request;
+        let PackageRequest { is_for_claimant, is_compact, natives, at, format } = request;
         if is_for_claimant && natives {
             return Err(refused("the claimant's package never has the submissions' files; export it without native files".to_owned()));
         }
@@ -57,7 +59,12 @@ impl AuditService {
         } else {
             (Audience::Counsel, Reader::Legal)
         };
-        let matter = Box::pin(self.legal.package(caller, case, audience, natives)).await?;
+        let depth = match (is_compact && is_for_claimant, natives) {
+            (true, _) => Depth::Statuses,
+            (false, false) => Depth::Records,
+            (false, true) => Depth::Files,
+        };
+        let matter = Box::pin(self.legal.package(caller, case, audience, depth)).await?;
         if matter.response.cover_letter.as_ref().is_some_and(|it| it.is_outdated) {
             let reason = "the case has changed since it was saved; check it against the new draft, and save it again";
             return Err(ServiceError::Malformed {

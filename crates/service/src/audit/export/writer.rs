@@ -68,7 +68,8 @@ pub(super) fn write(
         policies: BTreeSet::new(),
         records: None,
     };
-    let written = writer.write().and_then(|()| {
+    let written = if pack.is_compact { writer.write_compact() } else { writer.write() };
+    let written = written.and_then(|()| {
         let Some(hash) = sink.hash.map(|it| Hash(it.finalize().into())) else { return Ok(()) };
         pack.answers.iter().try_for_each(|&(case, steps)| {
             let noted = service.legal.note_exported(&pack.officer, case, hash, steps);
@@ -114,19 +115,8 @@ impl<W: Write> Writer<'_, W> {
         members.each_batch(&ids, |batch| self.write_batch(batch, members, &mut summary))?;
         let unreadable = BTreeSet::from_iter(self.pack.progress.lock().failed.clone());
         ids.retain(|id| !unreadable.contains(id));
-        if let Some(list) = summary.unreadable_list() {
-            self.archive.add(UNREADABLE, list.as_bytes())?;
-        }
-        self.write_other()?;
-        self.write_own_evidence()?;
-        if let Some(mut matter) = self.matter.take() {
-            let reason = "INCOMPLETE: its stored data cannot be read, so this package lacks its record and its files";
-            matter.response.withheld.extend(
-                unreadable.iter().map(|id| [format!("Submission {id}"), reason.to_owned()]),
-            );
-            self.service.write_matter(&matter, self.index(), &mut self.archive, self.runtime)?;
-        }
-        let mut index = self.index();
+        self.write_shared(&unreadable)?;
+        let index = self.index();
         let as_of = self.pack.gathering.as_of;
         let report = Report::begin((&index, as_of), &self.about, &summary);
         let mut report = report.map_err(io::Error::other)?;
@@ -146,6 +136,39 @@ impl<W: Write> Writer<'_, W> {
         let mut load_file = archive.open(pack::LOAD_FILE, size)?;
         self.load_file.drain(..).try_for_each(|lines| load_file.write_all(lines.as_bytes()))?;
         load_file.close();
+        self.finish(&readme)
+    }
+
+    fn write_compact(mut self) -> io::Result<()> {
+        let members = Members { service: self.service, runtime: self.runtime, pack: self.pack };
+        let index = self.index();
+        let table = members.write_statuses(&index, &mut self.archive)?;
+        let unreadable = BTreeSet::from_iter(self.pack.progress.lock().failed.clone());
+        self.write_shared(&unreadable)?;
+        let readme = table.readme(&index, &self.about.title, unreadable.len());
+        self.archive.add(combined::TABLE, &table.into_csv()?)?;
+        self.finish(&readme)
+    }
+
+    /// What belongs to no member, apart from the documents that summarize them.
+    fn write_shared(&mut self, unreadable: &BTreeSet<Uuid>) -> io::Result<()> {
+        if !unreadable.is_empty() {
+            let list = String::from_iter(unreadable.iter().map(|id| format!("{id}\n")));
+            self.archive.add(UNREADABLE, list.as_bytes())?;
+        }
+        self.write_other()?;
+        self.write_own_evidence()?;
+        let Some(mut matter) = self.matter.take() else { return Ok(()) };
+        let reason = "INCOMPLETE: its stored data cannot be read, so this package lacks its record and its files";
+        let rows = unreadable.iter().map(|id| [format!("Submission {id}"), reason.to_owned()]);
+        matter.response.withheld.extend(rows);
+        self.service.write_matter(&matter, self.index(), &mut self.archive, self.runtime)
+    }
+
+    /// The README, the verifier and the signed index.
+    fn finish(mut self, readme: &str) -> io::Result<()> {
+        let (mut index, as_of, archive) =
+            (self.index(), self.pack.gathering.as_of, &mut self.archive);
         archive.add(pack::README, readme.as_bytes())?;
         archive.add(pack::VERIFIER, verifier::page().as_bytes())?;
         index.files = archive.written();
@@ -174,12 +197,10 @@ impl<W: Write> Writer<'_, W> {
                     self.write_member(member, &ids[at..])?;
                     self.pack.progress.lock().written += 1;
                 }
-                Err(error) if error.is_damage() => {
-                    tracing::error!(submission = %id, %error, "left out of a pack, because it cannot be read; run attestry fsck");
+                Err(error) => {
+                    members.leave_out(id, error)?;
                     summary.add_unreadable(id);
-                    self.pack.progress.lock().failed.push(id);
                 }
-                Err(error) => return Err(io::Error::other(error)),
             }
         }
         Ok(())
@@ -283,7 +304,8 @@ impl<W: Write> Writer<'_, W> {
         let Gathering { request, snapshot, origin, .. } = &self.pack.gathering;
         let (scope, subject) = self.pack.chosen.named.unzip();
         CombinedIndex {
-            schema: combined::SCHEMA.to_owned(),
+            schema: if self.pack.is_compact { combined::COMPACT_SCHEMA } else { combined::SCHEMA }
+                .to_owned(),
             origin: origin.clone(),
             scope: scope.unwrap_or(Scope::Selection),
             subject: subject.map(SubmissionId),

@@ -31,11 +31,20 @@ use crate::{ServiceError, boxed, legal::LegalService};
 
 /// Most submissions that get a status proof.
 pub(crate) const STATUS_PROOFS_MAX: usize = 200;
+
+/// How much a package has of each submission.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Depth {
+    Statuses,
+    Records,
+    Files,
+}
 const RESTORED: &str =
     " The log was restored from a backup after the last step shown, so later steps may be missing.";
 
 /// Everything of a matter that goes into a package.
 pub(crate) struct Package {
+    pub is_compact: bool,
     pub response: Response,
     pub certificate: Option<(Certificate, Findings)>,
     /// The attachments, by path in the package.
@@ -238,7 +247,9 @@ impl LegalService {
         officer: &KeyRecord,
         case: Uuid,
     ) -> Result<Response, ServiceError> {
-        Ok(Box::pin(self.package(officer, case, Audience::Claimant, false)).await?.response)
+        Ok(Box::pin(self.package(officer, case, Audience::Claimant, Depth::Records))
+            .await?
+            .response)
     }
 
     /// Records that an officer has downloaded the claimant's package, so that they can later say that they sent it.
@@ -263,7 +274,7 @@ impl LegalService {
         officer: &KeyRecord,
         id: Uuid,
         audience: Audience,
-        has_natives: bool,
+        depth: Depth,
     ) -> Result<Package, ServiceError> {
         self.case_for_outsider(officer, id).await?;
         let matter = &self.matter(officer, id).await?;
@@ -312,16 +323,21 @@ impl LegalService {
             );
         }
         contents.list("declaration.pdf", "An unsigned draft under Federal Rule of Evidence 902");
-        let custody = [
-            "report.pdf, submissions/",
-            "The chain of custody of each submission, with its proofs",
-        ];
+        let custody = match depth {
+            Depth::Statuses => [
+                "submissions.csv, submissions/",
+                "The public statuses of each submission, with their proofs",
+            ],
+            _ => [
+                "report.pdf, submissions/",
+                "The chain of custody of each submission, with its proofs",
+            ],
+        };
         contents.files.push(custody.map(str::to_owned));
 
         let mut withheld = contents.withheld_rows();
-        withheld.extend(
-            always_withheld(audience, has_natives).into_iter().map(|row| row.map(str::to_owned)),
-        );
+        withheld
+            .extend(always_withheld(audience, depth).into_iter().map(|row| row.map(str::to_owned)));
         if !has_exposure && matter.is_about_content {
             let restored = "The decision has not been confirmed since the log was restored";
             let reason =
@@ -383,6 +399,7 @@ impl LegalService {
             proof,
         };
         Ok(Package {
+            is_compact: depth == Depth::Statuses,
             response,
             certificate,
             documents,
@@ -526,9 +543,9 @@ impl LegalService {
     }
 }
 
-fn always_withheld(audience: Audience, has_natives: bool) -> Vec<[&'static str; 2]> {
+fn always_withheld(audience: Audience, depth: Depth) -> Vec<[&'static str; 2]> {
     let mut rows = match audience {
-        Audience::Counsel if has_natives => Vec::new(),
+        Audience::Counsel if depth == Depth::Files => Vec::new(),
         Audience::Counsel => vec![[
             "The submissions' files",
             "Not requested; export the package with native files to include them",
@@ -540,7 +557,14 @@ fn always_withheld(audience: Audience, has_natives: bool) -> Vec<[&'static str; 
             ],
             [
                 "Contractors' names, answers and files, and the reviews",
-                "Personal data and confidential information of third parties. Their hashes and signatures are included",
+                match depth {
+                    Depth::Statuses => {
+                        "Personal data and confidential information of third parties. Their hashes and signatures are in the full form of this package, which you can ask for"
+                    }
+                    _ => {
+                        "Personal data and confidential information of third parties. Their hashes and signatures are included"
+                    }
+                },
             ],
             ["The names of staff in the exposure table", "Personal data"],
         ],

@@ -65,7 +65,9 @@ pub(super) async fn send(
     scope: PackScope,
     typed: &Typed,
 ) -> Result<Response, Problem> {
-    let is_for_claimant = typed.is("redact_for", attestry_api::legal::matters::CLAIMANT)
+    let is_compact = typed.is("redact_for", "claimant-compact");
+    let is_for_claimant = (is_compact
+        || typed.is("redact_for", attestry_api::legal::matters::CLAIMANT))
         && matches!(scope, PackScope::Case(_));
     let reader =
         Reader::parse(typed.get("redact_for")).or(is_for_claimant.then_some(Reader::Public));
@@ -81,8 +83,13 @@ pub(super) async fn send(
     let format = format.map_err(|reason: String| Problem::malformed(reason))?;
     let pack = match scope {
         PackScope::Case(case) if is_for_claimant || reader == Reader::Legal => {
-            let request =
-                PackageRequest { is_for_claimant, natives: request.natives, at: None, format };
+            let request = PackageRequest {
+                is_for_claimant,
+                is_compact,
+                natives: request.natives,
+                at: None,
+                format,
+            };
             app.service.audit.response_package(&caller.key, case, request, &stated).await?
         }
         scope => {

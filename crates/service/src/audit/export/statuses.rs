@@ -1,0 +1,84 @@
+//! The members of a compact package: each submission's public statuses, with receipts under the package's checkpoint.
+
+use std::io::{self, Write};
+
+use attestry_export::{archive::PackWriter, compact::StatusTable};
+use attestry_log::Snapshot;
+use attestry_proof::{
+    cose::{Attachments, ContentType, SignedStatement},
+    pack::combined::{CombinedIndex, STATUSES_MAX},
+    payload::{Payload, fields::SubmissionId, status::Status},
+};
+use attestry_store::sets::{SET_SIZE, in_sets, regroup};
+use uuid::Uuid;
+
+use super::members::Members;
+use crate::{ServiceError, audit::AuditService};
+
+#[derive(Default)]
+struct Statuses {
+    /// A CBOR sequence.
+    proven: Vec<u8>,
+    /// With its position in the log.
+    last: Option<(u64, Status)>,
+}
+
+impl Members<'_> {
+    /// Logs the export of each member, and writes it. A damaged one is noted in the pack's progress instead.
+    pub(super) fn write_statuses(
+        self,
+        index: &CombinedIndex,
+        archive: &mut PackWriter<impl Write>,
+    ) -> io::Result<StatusTable> {
+        let (mut table, snapshot) = (StatusTable::new()?, &self.pack.gathering.snapshot);
+        for ids in Vec::from_iter(self.pack.chosen.submissions.iter().copied()).chunks(4 * SET_SIZE)
+        {
+            let loading = in_sets(ids.iter().map(|id| self.service.statuses_of(*id, snapshot)));
+            let mut readable = Vec::new();
+            for (id, statuses) in ids.iter().zip(self.runtime.block_on(loading)) {
+                match statuses {
+                    Ok(statuses) => readable.push((*id, statuses)),
+                    Err(error) => self.leave_out(*id, error)?,
+                }
+            }
+            self.log(&Vec::from_iter(readable.iter().map(|(id, _)| *id)))
+                .map_err(io::Error::other)?;
+            for (id, Statuses { proven, last }) in readable {
+                table.add(SubmissionId(id), last.as_ref())?;
+                archive.add(&index.path_of(SubmissionId(id)), &proven)?;
+                self.pack.progress.lock().written += 1;
+            }
+        }
+        Ok(table)
+    }
+}
+
+impl AuditService {
+    async fn statuses_of(&self, id: Uuid, snapshot: &Snapshot) -> Result<Statuses, ServiceError> {
+        let mut entries = self.kernel.all_entries_about(id).await?;
+        entries.retain(|it| {
+            it.content_type == ContentType::Status.as_str() && it.index.0 < snapshot.head.size.0
+        });
+        if entries.len() > STATUSES_MAX {
+            let (found, limit) = (entries.len() as u64, STATUSES_MAX as u64);
+            return Err(ServiceError::TooLarge { what: "the number of statuses", found, limit });
+        }
+        regroup().await;
+        let mut statuses = Statuses::default();
+        for entry in entries {
+            let statement = SignedStatement::parse_entry(&entry.entry)?;
+            let payload = self.kernel.public_payload(statement.payload_digest()).await?;
+            if let Payload::Status(status) = Payload::parse(&payload, false)? {
+                statuses.last = Some((entry.index.0, status.body().clone()));
+            }
+            let path = self.kernel.log.inclusion(entry.index, snapshot.head.size).await?;
+            let attachments = Attachments {
+                receipts: vec![snapshot.receipt(entry.index, &path)],
+                payload: Some(payload),
+                ..Attachments::default()
+            };
+            statuses.proven.extend(attachments.encode(&statement)?);
+        }
+        Ok(statuses)
+    }
+}

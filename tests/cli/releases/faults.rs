@@ -1,0 +1,64 @@
+//! Downloads after a power cut at the consumer, and with damage at the service.
+
+use std::fs;
+
+use serde_json::json;
+
+use super::Released;
+use crate::cli::support::{DONE, REFUSED, names};
+
+#[test]
+fn the_next_export_completes_what_a_power_cut_left() {
+    let released = Released::taken_along();
+    let directory = released.scene.path("release");
+    let read = |name: &str| fs::read(directory.join(name)).unwrap();
+    let mut files = names(&directory);
+    files.retain(|it| it.starts_with("submissions/") || it == "tasks.jsonl");
+    let intact = Vec::from_iter(files.iter().map(|it| read(it)));
+    // Without a sync, a file can be empty, have its length but not its content, or lack its end.
+    let losses: [fn(Vec<u8>) -> Vec<u8>; 3] =
+        [|_| Vec::new(), |it| vec![0; it.len()], |it| it[..it.len() * 2 / 3].to_vec()];
+    for (number, loss) in losses.into_iter().enumerate() {
+        let lists = ["openings.jsonl", "attestations.cose"].map(str::to_owned);
+        // The lists can reach the disk before the files.
+        let lists = &lists[..number];
+        for name in files.iter().filter(|it| it.starts_with("submissions/")).chain(lists) {
+            fs::write(directory.join(name), loss(read(name))).unwrap();
+        }
+        let (code, exported) = released.export("1.0", "release");
+        assert_eq!((code, &exported["submissions"]), (DONE, &json!(2)), "{number}: {exported}");
+        assert!(files.iter().map(|it| read(it)).eq(intact.iter().cloned()), "{number}");
+    }
+}
+
+#[test]
+fn a_damaged_member_is_named_and_the_others_arrive() {
+    let released = Released::taken_along();
+    let home = released.scene.path("");
+    let objects = names(&home).into_iter().filter(|it| it.contains("vault/objects/"));
+    let objects = objects.map(|it| home.join(it));
+    let large = Vec::from_iter(objects.filter(|it| fs::metadata(it).unwrap().len() > 200_000));
+    let mut named = Vec::new();
+    for (number, object) in large.iter().enumerate() {
+        let (intact, folder) = (fs::read(object).unwrap(), format!("copy-{number}"));
+        let mut damaged = intact.clone();
+        *damaged.last_mut().unwrap() ^= 1;
+        fs::write(object, damaged).unwrap();
+        let (code, exported) = released.export("1.0", &folder);
+        assert_eq!((code, &exported["submissions"]), (REFUSED, &json!(1)), "{exported}");
+        let lost = exported["not_sent"][0].as_str().unwrap().to_owned();
+        let other = released.ids.iter().find(|id| **id != lost).unwrap();
+        let arrived = names(&home.join(&folder).join("submissions"));
+        assert!(
+            !arrived.is_empty() && arrived.iter().all(|it| it.starts_with(other)),
+            "{arrived:?}"
+        );
+        named.push(lost);
+
+        fs::write(object, intact).unwrap();
+        let (code, exported) = released.export("1.0", &folder);
+        assert_eq!((code, &exported["not_sent"]), (DONE, &json!([])), "{exported}");
+    }
+    named.sort();
+    assert_eq!(named, released.ids);
+}
