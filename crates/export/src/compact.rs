@@ -74,9 +74,10 @@ impl StatusTable {
              Start with matter/response.pdf. It describes the case, lists the other files in matter/\n\
              and says what is withheld.\n\
              \n\
-             This is the compact form of the package. For each submission, it has every status that the\n\
-             log published. The log publishes none for some work that was never cleared. The full form\n\
-             adds the hashes and signatures of the confidential entries; you can ask the sender for it.\n\
+             This is the compact form of the package. For each submission, it has up to three of the\n\
+             statuses that the log published: the first, the one that ended its last clearance, and the\n\
+             last. The log publishes none for some work that was never cleared. The full form has all\n\
+             statuses, and the hashes and signatures of the confidential entries. You can ask for it.\n\
              \n\
              How to verify this package\n\
              \n\

@@ -112,6 +112,7 @@ class CombinedExamination extends Examination {
     /** @type {any} */
     const { identity, index } = this;
     const items = statementsIn(bytes);
+    require(items.length <= 256, `submission ${id} has too many statuses`);
     let [position, status] = [-1, null];
     for (const item of items) {
       const statement = await parseStatement(item, what);

@@ -3,7 +3,7 @@
 //! Each member is an ordinary pack without its documents. The policies and natives that its index lists are stored in
 //! the outer archive, so policies are there once and the load file can link to the natives.
 //!
-//! In a compact pack, each member is instead a CBOR sequence of the submission's public statuses in log order, each with its
+//! In a compact pack, each member is instead a CBOR sequence of public statuses in log order, which ends with the last. Each is there with its
 //! payload and a receipt under the pack's checkpoint. It has no report and no load file.
 
 use serde::{Deserialize, Serialize};
@@ -19,7 +19,7 @@ pub const SCHEMA: &str = "attestry/combined-pack/v1";
 /// Schema of a compact pack's index.
 pub const COMPACT_SCHEMA: &str = "attestry/combined-pack/compact-v1";
 /// Most statuses of one member of a compact pack.
-pub const STATUSES_MAX: usize = 10_000;
+pub const STATUSES_MAX: usize = 256;
 /// The index.
 pub const INDEX: &str = "index.json";
 /// The service's signature over the index.

@@ -59,7 +59,7 @@ pub use self::{
 
 #[doc(hidden)]
 pub use self::other_runs::remember_run;
-pub(crate) use self::recover::public_statement;
+pub(crate) use self::recover::public_statements;
 
 /// Which release to purge, and whether to confirm the deletion.
 #[derive(Default)]

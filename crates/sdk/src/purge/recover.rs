@@ -25,10 +25,7 @@ use crate::{
 const SUMS_BYTES_MAX: u64 = 1 << 30;
 
 /// A logged statement with its public payload and its receipt.
-pub(crate) async fn public_statement(
-    client: &Client,
-    index: LeafIndex,
-) -> Result<Vec<u8>, Failure> {
+async fn public_statement(client: &Client, index: LeafIndex) -> Result<Vec<u8>, Failure> {
     Ok(public_statements(client, &[index]).await?.concat())
 }
 

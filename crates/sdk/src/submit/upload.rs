@@ -146,9 +146,15 @@ impl Upload<'_> {
             conflict.take().map_or(Ok(()), Err)?;
             let length = self.pace.bytes.max(least).min(size - arrived);
             let body = part(path, offset, length).await?;
-            let part = Part { offset, size: *size, last: offset + length == *size, body };
+            let last = offset + length == *size;
+            let part = Part { offset, size: *size, last, body };
             let started = Instant::now();
             match self.client.send_part(self.id, *digest, part).await {
+                // The service has checked the whole file against its hash.
+                Ok(()) if last => {
+                    self.pace.succeeded(length, started.elapsed());
+                    return Ok(self.progress.add(*size - reached)?);
+                }
                 Ok(()) => self.pace.succeeded(length, started.elapsed()),
                 Err(failure) if failure.status() == Some(StatusCode::CONFLICT) => {
                     conflict = Some(failure)

@@ -4,22 +4,24 @@
 
 use std::{
     fmt,
-    io::Write as _,
+    io::{self, Write as _},
     path::{Path, PathBuf},
 };
 
 use attestry_client::{Client, failure::Failure};
+use attestry_platform::{keys::file::create_private_directory, unsynced::Unsynced};
 use attestry_proof::{
     cose::SignedStatement, hash::Hash, log::proof_file::LogProof, payload::recall::Disposition,
     size::LeafIndex,
 };
 use attestry_verify::follow::Follower;
-use futures_util::future::try_join_all;
 use serde::Serialize;
 use uuid::Uuid;
 
-use super::follow::{REQUESTS_AT_ONCE, replace_file};
-use crate::{Progress, Warning, purge::public_statement, selection::printable};
+use crate::{Progress, Warning, purge::public_statements, selection::printable};
+
+/// Recalls whose statements are fetched and saved together.
+const RECALLS_AT_ONCE: usize = 1024;
 
 /// A recall or suspension that you verified, and that a restore of the service then lost. It stays in force.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -85,32 +87,56 @@ async fn save_recalls(client: &Client, state: &Path, known: &Follower) -> Result
         return Ok(());
     }
     // It shows that the key behind each status is the service's.
-    let genesis = proven_statement(client, LeafIndex(0)).await?;
-    for batch in missing.chunks(REQUESTS_AT_ONCE) {
-        let fetches = Vec::from_iter(batch.iter().map(|it| proven_statement(client, it.0)));
-        let statuses = try_join_all(fetches).await?;
-        for ((_, path), status) in batch.iter().zip(statuses) {
-            let bytes = [genesis.as_slice(), status.as_slice()].concat();
-            replace_file(path, |mut file| file.write_all(&bytes))?;
-        }
+    let genesis = proven_statements(client, &[LeafIndex(0)]).await?.concat();
+    for batch in missing.chunks(RECALLS_AT_ONCE) {
+        let indices = Vec::from_iter(batch.iter().map(|(index, _)| *index));
+        let statuses = proven_statements(client, &indices).await?;
+        let files = batch
+            .iter()
+            .zip(statuses)
+            .map(|((_, path), status)| (path.as_path(), [&genesis[..], &status].concat()));
+        let folder = batch[0].1.parent().unwrap_or(state);
+        save_together(folder, files)
+            .map_err(|error| Failure::usage(format!("{}: {error}", folder.display())))?;
     }
     Ok(())
 }
 
-/// A public entry with its payload, and with a proof that meets the trust policy.
-async fn proven_statement(client: &Client, index: LeafIndex) -> Result<Vec<u8>, Failure> {
-    let bytes = public_statement(client, index).await?;
-    let policy = client.pin()?.policy();
-    let proven_at = SignedStatement::parse(&bytes).ok().and_then(|(statement, attachments)| {
-        let proof = LogProof::parse(&attachments.log_proof?).ok()?;
-        Some(proof.verify(&statement.leaf_hash(), policy).ok()?.index)
-    });
-    if proven_at != Some(index) {
-        return Err(Failure::refused(format!(
-            "the service's proof of entry {index} does not meet your trust policy"
-        )));
+/// Writes files into a folder with one sync. None has its name before it is on disk.
+fn save_together<'a>(
+    folder: &Path,
+    files: impl Iterator<Item = (&'a Path, Vec<u8>)>,
+) -> io::Result<()> {
+    create_private_directory(folder)?;
+    let (mut unsynced, mut written) = (Unsynced::default(), Vec::new());
+    for (path, bytes) in files {
+        let mut file = tempfile::Builder::new().prefix(".attestry-").tempfile_in(folder)?;
+        file.write_all(&bytes)?;
+        unsynced.add(file.path().to_owned(), bytes.len() as u64);
+        written.push((file.into_temp_path(), path));
     }
-    Ok(bytes)
+    unsynced.sync(folder)?;
+    written.into_iter().try_for_each(|(file, path)| Ok(file.persist(path)?))
+}
+
+/// Public entries with their payloads, and with proofs that meet the trust policy.
+async fn proven_statements(
+    client: &Client,
+    indices: &[LeafIndex],
+) -> Result<Vec<Vec<u8>>, Failure> {
+    let (statements, policy) = (public_statements(client, indices).await?, client.pin()?.policy());
+    for (index, bytes) in indices.iter().zip(&statements) {
+        let proven_at = SignedStatement::parse(bytes).ok().and_then(|(statement, attachments)| {
+            let proof = LogProof::parse(&attachments.log_proof?).ok()?;
+            Some(proof.verify(&statement.leaf_hash(), policy).ok()?.index)
+        });
+        if proven_at != Some(*index) {
+            return Err(Failure::refused(format!(
+                "the service's proof of entry {index} does not meet your trust policy"
+            )));
+        }
+    }
+    Ok(statements)
 }
 
 /// The text of [`Warning::StatusesLost`].

@@ -283,10 +283,17 @@ impl LegalService {
             let mut submissions =
                 self.kernel.ledger.recipients().concerned_in(case, release, NAMED_MAX).await?;
             // Nobody is asked to delete what is under a legal hold, until it is released.
-            let mut held = Vec::new();
-            for id in submissions.iter().filter(|_| record.confirmed.is_none()) {
-                held.extend(self.kernel.destroyer().is_held(*id).await?.then_some(*id));
-            }
+            let (destroyer, open) = (
+                self.kernel.destroyer(),
+                submissions.iter().filter(|_| record.confirmed.is_none()),
+            );
+            let are_held = attestry_store::sets::try_in_sets(Vec::from_iter(
+                open.map(|id| destroyer.is_held(*id)),
+            ))
+            .await?;
+            let held =
+                submissions.iter().zip(are_held).filter_map(|(id, is_held)| is_held.then_some(*id));
+            let held = std::collections::HashSet::<Uuid>::from_iter(held);
             submissions.retain(|id| !held.contains(id));
             if held.is_empty() || !submissions.is_empty() {
                 removals.push(Removal { record, submissions });

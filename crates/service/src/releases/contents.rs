@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use attestry_export::card::kind_of;
 use attestry_proof::payload::{codes::ListedOccupation, withdrawal::Purpose};
+use attestry_store::sets::try_in_sets;
 use attestry_store::{
     ledger::KeyRecord,
     releases::{ReleaseRecord, overview::Delivery},
@@ -130,12 +131,13 @@ impl ReleasesService {
             let page = self.members_after(release.record.id, after, MEMBERS_PER_PAGE).await?;
             let Some(last) = page.last() else { break };
             after = Some(last.member.submission);
-            for record in &page {
-                let id = record.member.submission;
-                if !record.current && self.disposition_of(id, release).await? == restriction {
-                    found.push(id);
-                }
-            }
+            let absent =
+                Vec::from_iter(page.iter().filter(|it| !it.current).map(|it| it.member.submission));
+            let restrictions =
+                try_in_sets(absent.iter().map(|id| self.disposition_of(*id, release))).await?;
+            let restricted =
+                absent.into_iter().zip(restrictions).filter(|(_, it)| *it == restriction);
+            found.extend(restricted.map(|(id, _)| id));
         }
         Ok(found)
     }

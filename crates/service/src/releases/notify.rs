@@ -13,6 +13,7 @@ use attestry_proof::{
     payload::{recall::Disposition, status::SubmissionStatus},
     size::LeafIndex,
 };
+use attestry_store::sets::try_in_sets;
 use attestry_store::{notifications::outbox::NewMessage, releases::ReleaseRecord};
 use uuid::Uuid;
 
@@ -44,7 +45,7 @@ struct Change {
 type Notices = BTreeMap<(Uuid, Thumbprint, Change), (ReleaseRecord, Vec<Uuid>)>;
 
 /// The submissions of the deletion requests that went out before an entry, by release, recipient and entry.
-type EarlierRequests = BTreeMap<(Uuid, Thumbprint, LeafIndex), BTreeSet<Uuid>>;
+type EarlierRequests = tokio::sync::Mutex<BTreeMap<(Uuid, Thumbprint, LeafIndex), BTreeSet<Uuid>>>;
 
 /// Occasion, subject and instructions.
 const fn wording(change: Change) -> (&'static str, &'static str, &'static str) {
@@ -96,9 +97,14 @@ impl ReleasesService {
         let Some((range, submissions)) = store.unnotified(STATUSES_MAX).await? else {
             return Box::pin(self.notify_of_deferrals()).await;
         };
-        let (mut notices, mut earlier) = (Notices::new(), EarlierRequests::new());
-        for submission in submissions {
-            self.add_notices(submission, range, &mut notices, &mut earlier).await?;
+        let (mut notices, earlier) = (Notices::new(), EarlierRequests::default());
+        let due = try_in_sets(submissions.iter().map(|id| self.notices_due(*id, range, &earlier)))
+            .await?;
+        for (submission, due) in submissions.iter().zip(due) {
+            for (release, recipient, change) in due {
+                let notice = notices.entry((release.id, recipient, change));
+                notice.or_insert_with(|| (release, Vec::new())).1.push(*submission);
+            }
         }
         let messages = self.write_notices(&notices).await?;
         let deferred = notices.iter().filter(|((.., change), _)| change.is_deferred);
@@ -190,19 +196,21 @@ impl ReleasesService {
         Ok(messages)
     }
 
-    async fn add_notices(
+    /// What each recipient of a submission is told about its statuses in this range.
+    #[crate::boxed]
+    async fn notices_due(
         &self,
         submission: Uuid,
-        (from, until): (LeafIndex, LeafIndex),
-        notices: &mut Notices,
-        earlier: &mut EarlierRequests,
-    ) -> Result<(), ServiceError> {
+        range: (LeafIndex, LeafIndex),
+        earlier: &EarlierRequests,
+    ) -> Result<Vec<(ReleaseRecord, Thumbprint, Change)>, ServiceError> {
+        let ((from, until), mut due) = (range, Vec::new());
         let copies = self.kernel.ledger.recipients().with_copies(submission, COPIES_MAX).await?;
         if copies.is_empty() {
-            return Ok(());
+            return Ok(due);
         }
         let Some(now) = self.clearance.status_before(submission, until).await? else {
-            return Ok(());
+            return Ok(due);
         };
         let before = self.clearance.status_before(submission, from).await?;
         // An amendment may have been made and cleared between two rounds.
@@ -234,10 +242,9 @@ impl ReleasesService {
                 restriction,
                 is_deferred: self.is_deferred(restriction, submission).await?,
             };
-            let notice = notices.entry((release.id, recipient, change));
-            notice.or_insert_with(|| (release, Vec::new())).1.push(submission);
+            due.push((release, recipient, change));
         }
-        Ok(())
+        Ok(due)
     }
 
     /// Whether a deletion request went out without this submission, because it was under a hold at the time.
@@ -245,11 +252,12 @@ impl ReleasesService {
         &self,
         submission: Uuid,
         (release, recipient): (&ReleaseRecord, Thumbprint),
-        earlier: &mut EarlierRequests,
+        earlier: &EarlierRequests,
     ) -> Result<bool, ServiceError> {
         let Some(freed) = self.clearance.last_hold_release(submission).await? else {
             return Ok(false);
         };
+        let mut earlier = earlier.lock().await;
         let unknown = match earlier.entry((release.id, recipient, freed)) {
             Entry::Occupied(known) => return Ok(known.get().contains(&submission)),
             Entry::Vacant(unknown) => unknown,

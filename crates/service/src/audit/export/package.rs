@@ -13,6 +13,7 @@ use attestry_proof::{
     size::TreeSize,
 };
 use attestry_store::ledger::KeyRecord;
+use attestry_store::sets::try_in_sets;
 use tokio::runtime::Handle;
 use uuid::Uuid;
 
@@ -122,11 +123,10 @@ impl AuditService {
             archive.add(place, bytes)?;
         }
         index.files = archive.written();
-        for (id, _) in index.members().take(STATUS_PROOFS_MAX) {
-            archive.add(
-                &path(&format!("status/{id}.cose")),
-                &runtime.block_on(self.status_proof(id.0)).map_err(io::Error::other)?,
-            )?;
+        let ids = Vec::from_iter(index.members().take(STATUS_PROOFS_MAX).map(|(id, _)| id.0));
+        let proofs = runtime.block_on(try_in_sets(ids.iter().map(|id| self.status_proof(*id))));
+        for (id, proof) in ids.iter().zip(proofs.map_err(io::Error::other)?) {
+            archive.add(&path(&format!("status/{id}.cose")), &proof)?;
         }
         index.files = archive.written();
         archive.add(

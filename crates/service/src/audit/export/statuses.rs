@@ -6,8 +6,12 @@ use attestry_export::{archive::PackWriter, compact::StatusTable};
 use attestry_log::Snapshot;
 use attestry_proof::{
     cose::{Attachments, ContentType, SignedStatement},
-    pack::combined::{CombinedIndex, STATUSES_MAX},
-    payload::{Payload, fields::SubmissionId, status::Status},
+    pack::combined::CombinedIndex,
+    payload::{
+        Payload,
+        fields::SubmissionId,
+        status::{Status, SubmissionStatus},
+    },
 };
 use attestry_store::sets::{SET_SIZE, in_sets, regroup};
 use uuid::Uuid;
@@ -54,26 +58,32 @@ impl Members<'_> {
 }
 
 impl AuditService {
+    /// The first status, the one that ended the last clearance, and the last.
     async fn statuses_of(&self, id: Uuid, snapshot: &Snapshot) -> Result<Statuses, ServiceError> {
         let mut entries = self.kernel.all_entries_about(id).await?;
         entries.retain(|it| {
             it.content_type == ContentType::Status.as_str() && it.index.0 < snapshot.head.size.0
         });
-        if entries.len() > STATUSES_MAX {
-            let (found, limit) = (entries.len() as u64, STATUSES_MAX as u64);
-            return Err(ServiceError::TooLarge { what: "the number of statuses", found, limit });
-        }
+
         regroup().await;
-        let mut statuses = Statuses::default();
+        let mut all = Vec::new();
         for entry in entries {
             let statement = SignedStatement::parse_entry(&entry.entry)?;
             let payload = self.kernel.public_payload(statement.payload_digest()).await?;
-            if let Payload::Status(status) = Payload::parse(&payload, false)? {
-                statuses.last = Some((entry.index.0, status.body().clone()));
+            if let Payload::Status(said) = Payload::parse(&payload, false)? {
+                all.push((entry.index, statement, payload, said.body().clone()));
             }
-            let path = self.kernel.log.inclusion(entry.index, snapshot.head.size).await?;
+        }
+        let cleared = all.iter().rposition(|(.., it)| it.status == SubmissionStatus::Cleared);
+        let kept = [Some(0), cleared.map(|at| at + 1), all.len().checked_sub(1)];
+        let mut statuses = Statuses::default();
+        for (_, (index, statement, payload, status)) in
+            all.into_iter().enumerate().filter(|(at, _)| kept.contains(&Some(*at)))
+        {
+            statuses.last = Some((index.0, status));
+            let path = self.kernel.log.inclusion(index, snapshot.head.size).await?;
             let attachments = Attachments {
-                receipts: vec![snapshot.receipt(entry.index, &path)],
+                receipts: vec![snapshot.receipt(index, &path)],
                 payload: Some(payload),
                 ..Attachments::default()
             };

@@ -19,6 +19,7 @@ use attestry_proof::{
     },
     size::LeafIndex,
 };
+use attestry_store::sets::try_in_sets;
 use attestry_store::{
     ledger::{EntryRecord, KeyRecord, Role},
     legal::CaseRecord,
@@ -38,6 +39,31 @@ const SUBMISSIONS_MAX: usize = 1_000;
 
 /// The entries of the proof by position, each with its payload if that is disclosed.
 type Proof = BTreeMap<LeafIndex, Option<Vec<u8>>>;
+
+/// One submission's part of a certificate.
+struct Erased {
+    erasures: Vec<Erasure>,
+    proof: Proof,
+    /// The leaf hashes that the orders rest on, each with whether it is the decision.
+    signed: Vec<(Hash, bool)>,
+    findings: Findings,
+}
+
+impl Erased {
+    fn add_to(
+        self,
+        proof: &mut Proof,
+        signed: &mut HashMap<Hash, bool>,
+        findings: &mut Findings,
+    ) -> Vec<Erasure> {
+        proof.extend(self.proof);
+        signed.extend(self.signed);
+        findings.erased_elsewhere.extend(self.findings.erased_elsewhere);
+        findings.downloads += self.findings.downloads;
+        findings.exports += self.findings.exports;
+        self.erasures
+    }
+}
 
 impl LegalService {
     /// The certificate for whoever has the case link.
@@ -171,9 +197,8 @@ impl LegalService {
         findings: &mut Findings,
     ) -> Result<Exposure, ServiceError> {
         signed.extend(self.decisive_steps(case).await?.into_iter().flatten());
-        for submission in &findings.quarantined {
-            self.add_status(*submission, proof).await?;
-        }
+        let statuses = findings.quarantined.iter().map(|id| self.last_status(*id));
+        proof.extend(try_in_sets(statuses).await?.into_iter().flatten());
         let mut targets = self.concerned_by(case).await?;
         targets.retain(|it| findings.quarantined.contains(&it.submission));
         findings.quarantined_files =
@@ -184,17 +209,18 @@ impl LegalService {
         Ok(exposure)
     }
 
-    /// Adds a submission's latest public status.
-    async fn add_status(&self, submission: Uuid, proof: &mut Proof) -> Result<(), ServiceError> {
+    /// A submission's latest public status, as an entry of the proof.
+    #[boxed]
+    async fn last_status(
+        &self,
+        submission: Uuid,
+    ) -> Result<Option<(LeafIndex, Option<Vec<u8>>)>, ServiceError> {
         Box::pin(self.publish_status(submission)).await?;
         let entries = self.kernel.all_entries_about(submission).await?;
-        if let Some(status) =
-            entries.iter().rfind(|it| it.content_type == ContentType::Status.as_str())
-        {
-            let digest = SignedStatement::parse_entry(&status.entry)?.payload_digest();
-            proof.insert(status.index, Some(self.kernel.public_payload(digest).await?));
-        }
-        Ok(())
+        let status = entries.iter().rfind(|it| it.content_type == ContentType::Status.as_str());
+        let Some(status) = status else { return Ok(None) };
+        let digest = SignedStatement::parse_entry(&status.entry)?.payload_digest();
+        Ok(Some((status.index, Some(self.kernel.public_payload(digest).await?))))
     }
 
     /// The leaf hashes of a case's latest steps that upheld it and that began notifying recipients.
@@ -237,10 +263,10 @@ impl LegalService {
         };
         let (mut proof, mut signed) = (Proof::new(), HashMap::new());
         let (mut erasures, mut not_erased, mut findings) = (Vec::new(), 0, Findings::default());
-        for submission in submissions.iter().take(SUBMISSIONS_MAX) {
-            let found = self
-                .erasures_in(case, *submission, is_upheld, (&mut proof, &mut signed), &mut findings)
-                .await?;
+        let certified = submissions.iter().take(SUBMISSIONS_MAX);
+        for found in try_in_sets(certified.map(|id| self.erasures_in(case, *id, is_upheld))).await?
+        {
+            let found = found.add_to(&mut proof, &mut signed, &mut findings);
             not_erased += usize::from(found.is_empty());
             erasures.extend(found);
         }
@@ -271,9 +297,8 @@ impl LegalService {
             Some(_) => Vec::new(),
         };
         for (draft, vault_id, _) in drafts.iter().take(SUBMISSIONS_MAX) {
-            let found = self
-                .erasures_in(case, *vault_id, false, (&mut proof, &mut signed), &mut findings)
-                .await?;
+            let found = self.erasures_in(case, *vault_id, false).await?;
+            let found = found.add_to(&mut proof, &mut signed, &mut findings);
             erasures.extend(found.into_iter().map(|it| Erasure { draft: Some(*draft), ..it }));
         }
         // A reopened case may no longer list what it erased before.
@@ -324,16 +349,15 @@ impl LegalService {
         Ok((certificate, findings))
     }
 
-    /// What a case erased of one submission; for an upheld case, also another procedure's erasure of all of it. `signed` gets
-    /// the leaf hashes that the orders rest on, each with whether it is the decision.
+    /// What a case erased of one submission; for an upheld case, also another procedure's erasure of all of it.
+    #[boxed]
     async fn erasures_in(
         &self,
         case: Uuid,
         submission: Uuid,
         is_upheld: bool,
-        (proof, signed): (&mut Proof, &mut HashMap<Hash, bool>),
-        findings: &mut Findings,
-    ) -> Result<Vec<Erasure>, ServiceError> {
+    ) -> Result<Erased, ServiceError> {
+        let (mut proof, mut signed, mut findings) = (Proof::new(), Vec::new(), Findings::default());
         let mut is_closed = false;
         let (mut orders, mut found, mut opened) = (HashMap::new(), Vec::new(), Vec::new());
         self.kernel
@@ -393,10 +417,10 @@ impl LegalService {
             }
         }
         if findings.erased_elsewhere.contains(&submission) {
-            self.add_status(submission, proof).await?;
+            proof.extend(self.last_status(submission).await?);
         }
-        count_copies_taken(findings, &erasures, &opened);
-        Ok(erasures)
+        count_copies_taken(&mut findings, &erasures, &opened);
+        Ok(Erased { erasures, proof, signed, findings })
     }
 
     async fn approvals_among(
@@ -442,11 +466,18 @@ impl LegalService {
         let last = proof.keys().next_back().copied().unwrap_or(LeafIndex(0));
         let snapshot = self.releases.snapshot_with(last).await?;
         let (mut sequence, mut signers) = (Vec::new(), BTreeSet::new());
-        for (index, payload) in proof {
-            let entry = self.kernel.entry(index).await?;
-            signers.insert(issuer(&entry)?);
-            sequence
-                .extend(self.releases.transparent_entry(&entry, &snapshot, payload, true).await?);
+        let prove = |(index, payload)| {
+            let snapshot = &snapshot;
+            async move {
+                let entry = self.kernel.entry(index).await?;
+                let proven =
+                    self.releases.transparent_entry(&entry, snapshot, payload, true).await?;
+                Ok::<_, ServiceError>((issuer(&entry)?, proven))
+            }
+        };
+        for (signer, proven) in try_in_sets(Vec::from_iter(proof.into_iter().map(prove))).await? {
+            signers.insert(signer);
+            sequence.extend(proven);
         }
         signers.retain(|key| self.kernel.log.service_key(*key).is_none());
         let mut public = BTreeSet::new();

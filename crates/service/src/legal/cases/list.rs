@@ -174,10 +174,14 @@ impl LegalService {
         office: &str,
         concerned: &[ConcernedSubmission],
     ) -> Result<(), ServiceError> {
+        let records = self
+            .kernel
+            .records_of(&Vec::from_iter(concerned.iter().map(|it| it.submission)))
+            .await?;
+        let known = records.iter().filter(|it| it.program == office || office == OPERATIONS);
+        let known = std::collections::HashSet::<Uuid>::from_iter(known.map(|it| it.id));
         for it in concerned {
-            let found = self.kernel.ledger.submission(it.submission).await?;
-            let known = found.is_some_and(|found| found.program == office || office == OPERATIONS);
-            if !known {
+            if !known.contains(&it.submission) {
                 return Err(self.unknown_submission(office, it.submission).await?);
             }
             let Some(files) = &it.files else { continue };

@@ -11,6 +11,7 @@ use attestry_api::{
 };
 use attestry_export::erasure::Findings;
 use attestry_proof::{key::Thumbprint, size::LeafIndex};
+use attestry_store::sets::try_in_sets;
 use attestry_store::{ledger::KeyRecord, legal::ConcernedSubmission};
 use uuid::Uuid;
 
@@ -199,8 +200,12 @@ impl LegalService {
         programs: Programs,
     ) -> Result<Exposure, ServiceError> {
         let mut exposure = Exposure::default();
-        for target in concerned {
-            self.add_readers(case, target, &mut exposure).await?;
+        let readers = try_in_sets(concerned.iter().map(|it| self.readers_of(case, it))).await?;
+        for (target, readers) in concerned.iter().zip(readers) {
+            exposure.statuses.insert(target.submission, readers.statuses);
+            for (key, at) in readers.rows {
+                exposure.add(key, vec![target.submission], at);
+            }
         }
         Box::pin(self.add_releases(case, concerned, &mut exposure)).await?;
         if self.kernel.case_record(case).await?.is_claim() {

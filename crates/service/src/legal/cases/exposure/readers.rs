@@ -8,29 +8,36 @@ use attestry_proof::payload::{
     access::{Access, AccessAct, AccessObject},
     erasure::ErasureScope,
 };
-use attestry_store::legal::ConcernedSubmission;
+use attestry_store::{legal::ConcernedSubmission, sets::regroup};
 use uuid::Uuid;
 
-use super::{Exposure, Party, RowKey};
+use super::{Availability, Party, RowKey};
 use crate::{
     ServiceError,
     kernel::access::is_export_of_records,
     legal::{LegalService, cases::findings::order_ends_access},
 };
 
+/// What a submission's own entries say.
+pub(super) struct Readers {
+    pub(super) statuses: Availability,
+    /// Each access, with its time.
+    pub(super) rows: Vec<(RowKey, i64)>,
+}
+
 impl LegalService {
-    /// Adds the accesses up to the erasure, and the second reader.
-    pub(super) async fn add_readers(
+    /// The accesses up to the erasure, and the second reader.
+    #[crate::boxed]
+    pub(super) async fn readers_of(
         &self,
         case: Uuid,
         target: &ConcernedSubmission,
-        exposure: &mut Exposure,
-    ) -> Result<(), ServiceError> {
+    ) -> Result<Readers, ServiceError> {
         let id = target.submission;
         let mut files = target.files.clone();
         let mut accesses: Vec<Access> = Vec::new();
         let (mut is_erased, mut gone, mut last_order) = (false, BTreeSet::new(), None);
-        let statuses = exposure.statuses.entry(id).or_default();
+        let (mut statuses, mut rows) = (Availability::default(), Vec::new());
         self.kernel
             .visit_payloads(id, |entry, payload, _| match payload {
                 Payload::Access(access) if !is_erased => accesses.push(access.body().clone()),
@@ -70,22 +77,17 @@ impl LegalService {
                 (AccessAct::View, AccessObject::File(_)) => Activity::Read,
                 _ => Activity::Opened,
             };
-            exposure.add(
-                RowKey::new(activity, Party::Member(self.newest_key(access.by.0).await?)),
-                vec![id],
-                access.accessed_at.unix_seconds(),
-            );
+            let key = RowKey::new(activity, Party::Member(self.newest_key(access.by.0).await?));
+            rows.push((key, access.accessed_at.unix_seconds()));
         }
+        regroup().await;
         for open in Box::pin(self.kernel.open_records(id)).await? {
             let Some(reading) = open.record.second_reading() else { continue };
             let key =
                 RowKey::new(Activity::SecondReader, Party::Provider(reading.provider.clone()));
-            exposure.add(
-                RowKey { model: Some(reading.model.clone()), ..key },
-                vec![id],
-                self.kernel.entry(open.index).await?.issued_at,
-            );
+            let key = RowKey { model: Some(reading.model.clone()), ..key };
+            rows.push((key, self.kernel.entry(open.index).await?.issued_at));
         }
-        Ok(())
+        Ok(Readers { statuses, rows })
     }
 }

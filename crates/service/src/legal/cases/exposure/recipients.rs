@@ -10,6 +10,7 @@ use attestry_proof::payload::{
     Payload,
     consumer::{Removed, RunKind},
 };
+use attestry_store::sets::try_in_sets;
 use attestry_store::{
     legal::{
         ConcernedSubmission,
@@ -124,10 +125,13 @@ impl LegalService {
         exposure: &mut Exposure,
     ) -> Result<(), ServiceError> {
         let (mut releases, mut spared) = (BTreeMap::new(), HashMap::new());
-        for target in concerned {
-            spared.insert(target.submission, Box::pin(self.releases_without(target)).await?);
-            let listing =
-                self.kernel.ledger.uses().releases_with(target.submission, u32::MAX).await?;
+        let uses = self.kernel.ledger.uses();
+        let without = try_in_sets(concerned.iter().map(|it| self.releases_without(it))).await?;
+        spared.extend(concerned.iter().map(|it| it.submission).zip(without));
+        for listing in
+            try_in_sets(concerned.iter().map(|it| uses.releases_with(it.submission, u32::MAX)))
+                .await?
+        {
             releases.extend(listing.into_iter().map(|release| (release.id, release)));
         }
         let store = self.kernel.ledger.recipients();
