@@ -45,6 +45,9 @@ pub struct CorpusOptions {
     /// Keep the submissions in this folder for later runs. Use another folder for each --service.
     #[arg(long, value_name = "DIR")]
     keep: Option<PathBuf>,
+    /// Pad each deliverable to this size, up to 64 MiB [default: about 3 kB of text].
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=64 << 20))]
+    bytes: Option<u32>,
     #[command(flatten)]
     pub subject: ServiceOptions,
     /// Reach the database through a relay on loopback that adds this to each round trip.
@@ -75,8 +78,9 @@ impl CorpusOptions {
     pub(super) fn open(&self, submissions: u32) -> Result<Corpus, Failure> {
         let directory = tempfile::tempdir().map_err(Failure::service)?;
         let folder = directory.path();
-        let source =
-            self.keep.as_ref().map_or(folder.to_owned(), |it| it.join(submissions.to_string()));
+        let name =
+            self.bytes.map_or(submissions.to_string(), |bytes| format!("{submissions}-of-{bytes}"));
+        let source = self.keep.as_ref().map_or(folder.to_owned(), |it| it.join(name));
         if !source.join(CONTENTS).exists() {
             if source.join("data").exists() {
                 return Err(Failure::usage(format!(
@@ -86,7 +90,8 @@ impl CorpusOptions {
             }
             fs::create_dir_all(&source).map_err(Failure::service)?;
             let service = self.subject.with_database(None).start(&source.join("data"))?;
-            let contents = block_on(fill(&service, &source, submissions))?;
+            let contents =
+                block_on(fill(&service, &source, submissions, self.bytes.unwrap_or_default()))?;
             service.stop()?;
             write(
                 &source.join(CONTENTS),
@@ -158,7 +163,12 @@ fn copy(from: &Path, to: &Path) -> std::io::Result<()> {
     std::process::Command::new("sync").arg("-f").arg(to).status().map(drop)
 }
 
-async fn fill(service: &ServiceProcess, folder: &Path, count: u32) -> Result<Contents, Failure> {
+async fn fill(
+    service: &ServiceProcess,
+    folder: &Path,
+    count: u32,
+    bytes: u32,
+) -> Result<Contents, Failure> {
     let trust = folder.join(TRUST);
     let (enroller, admin) = Enroller::first(service, &trust).await?;
     file::write(&folder.join(ADMIN_KEY), admin.signer()?, None, &OsEntropy)
@@ -169,11 +179,14 @@ async fn fill(service: &ServiceProcess, folder: &Path, count: u32) -> Result<Con
     for number in 0..count.div_ceil(SUBMISSIONS_PER_CONTRACTOR) {
         contractors.push(enroller.member(&admin, "contractor", &format!("author{number}")).await?);
     }
-    let (declaration, catalogue) =
-        (Declaration::of(&admin).await?.with_words(WORDS), catalogue(&reviewer).await?);
+    let (declaration, catalogue) = (
+        Declaration::of(&admin).await?.with_words(WORDS).with_bytes(bytes as usize),
+        catalogue(&reviewer).await?,
+    );
     let submit = |(number, contractor)| declaration.submit(contractor, number);
     let submitted = stream::iter((0..count).zip(contractors.iter().cycle())).map(submit);
-    let submissions: Vec<Uuid> = submitted.buffered(CONCURRENCY).try_collect().await?;
+    let submissions: Vec<Uuid> =
+        submitted.buffered(if bytes > 1 << 20 { 2 } else { CONCURRENCY }).try_collect().await?;
     service.wait_until_idle().await;
     let accept = async |(id, owner): (&Uuid, &Client)| {
         let (verdict, started) =

@@ -1,6 +1,6 @@
 //! Submissions as the submit page makes them: drafted from the interview's answers and a scan report, and signed with their facts.
 
-use attestry_client::{Client, failure::Failure};
+use attestry_client::{Client, Part, failure::Failure};
 use attestry_drafting::interview::{
     Context,
     declare::{ScanFacts, with_originals},
@@ -9,6 +9,7 @@ use attestry_drafting::interview::{
     report::SearchReport,
 };
 use attestry_platform::entropy::{OsEntropy, random_bytes, random_uuid};
+use attestry_platform::limits::PACKED_FILE_BYTES_MAX;
 use attestry_policy::clauses::ClauseCatalogue;
 use attestry_proof::{
     cose::Subject,
@@ -57,17 +58,29 @@ pub(super) struct Declaration {
     scanner: Scanner,
     /// Words of a deliverable, if it is more than a line.
     words: Option<usize>,
+    /// The size to which a deliverable is padded with blank lines.
+    bytes: usize,
 }
 
 impl Declaration {
     pub(super) async fn of(client: &Client) -> Result<Self, Failure> {
         let catalogue = catalogue(client).await?;
         let interview = Interview::new(&catalogue, "en", &[].into()).map_err(Failure::service)?;
-        Ok(Self { catalogue, interview, scanner: Scanner::new(load_rules(None)?), words: None })
+        Ok(Self {
+            catalogue,
+            interview,
+            scanner: Scanner::new(load_rules(None)?),
+            words: None,
+            bytes: 0,
+        })
     }
 
     pub(super) fn with_words(self, words: usize) -> Self {
         Self { words: Some(words), ..self }
+    }
+
+    pub(super) fn with_bytes(self, bytes: usize) -> Self {
+        Self { bytes, ..self }
     }
 
     /// Makes a whole submission, and returns its ID.
@@ -93,11 +106,16 @@ impl Declaration {
             (Role::Request, "prompt/request.txt".to_owned()),
             (Role::Deliverable, format!("{} memo.txt", words(2))),
         ] {
-            let text = match self.words.filter(|_| role == Role::Deliverable) {
+            let mut text = match self.words.filter(|_| role == Role::Deliverable) {
                 Some(count) => Prng(id.as_u64_pair().0).distinctive_text(count),
                 None => words(20),
             }
             .into_bytes();
+            if role == Role::Deliverable {
+                text.extend(
+                    (text.len()..self.bytes).map(|at| if at % 1024 == 0 { b'\n' } else { b' ' }),
+                );
+            }
             scanned.push(File::of(path.clone(), text.clone()));
             let (media_type, salt) = ("text/plain".to_owned(), random_bytes(&OsEntropy));
             let file = FileRecord {
@@ -118,6 +136,12 @@ impl Declaration {
             self.draft(id, &sides, &report, [("title", &title), ("party-name", &party)])?;
         let originals = (!is_earlier_client).then_some(Originals::NotUploaded);
         let payloads = with_originals(payloads, originals).map_err(Failure::service)?;
+        for file in uploads.extract_if(.., |it| it.len() > PACKED_FILE_BYTES_MAX) {
+            let (digest, size) = (Hash::of(&file), file.len() as u64);
+            contractor
+                .send_part(id, digest, Part { offset: 0, size, last: true, body: file.into() })
+                .await?;
+        }
         let mut body = Vec::new();
         for item in
             uploads.into_iter().chain([report]).flat_map(|file| [Hash::of(&file).0.to_vec(), file])

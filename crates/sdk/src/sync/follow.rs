@@ -53,7 +53,10 @@ pub(super) fn save_state_after(
 }
 
 /// Replaces a file atomically.
-pub fn replace_file(path: &Path, write: impl FnOnce(&File) -> io::Result<()>) -> Result<(), Failure> {
+pub fn replace_file(
+    path: &Path,
+    write: impl FnOnce(&File) -> io::Result<()>,
+) -> Result<(), Failure> {
     persist(write_beside(path, write)?, path)
 }
 
