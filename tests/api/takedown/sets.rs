@@ -576,3 +576,22 @@ async fn a_hold_that_is_acknowledged_before_the_journal_has_the_order_stops_the_
         server.send(&crate::api::support::hold_release(server, first, id), first).await.status(201);
     }
 }
+
+#[tokio::test]
+async fn a_zip_download_names_a_damaged_member_and_has_the_others() {
+    let taken = crate::api::recipients::Taken::new().await;
+    let (server, [damaged, intact]) = (taken.server(), taken.works.each_ref().map(|it| it.id));
+    let session = crate::api::sessions::sign_in(server, &taken.lab).await;
+    let download = async || {
+        let call = session.call(server, reqwest::Method::GET, "/releases/1.0/download");
+        let files = crate::api::matters::unzipped(&call.send().await.status(200).body);
+        let has = |id: Uuid| files.iter().any(|it| it.0.starts_with(&format!("submissions/{id}")));
+        let notice = files.iter().find(|it| it.0 == "NOT-SENT.txt");
+        let named = notice.map(|it| str::from_utf8(it.1.as_ref()).unwrap().lines().last().unwrap());
+        (has(damaged), has(intact), named.map(str::to_owned))
+    };
+    let repair = damage(server, damaged).await;
+    assert_eq!(download().await, (false, true, Some(damaged.to_string())));
+    repair();
+    assert_eq!(download().await, (true, true, None));
+}

@@ -1,6 +1,6 @@
 //! Loads the members of a download ahead of the thread that sends them, many at a time.
 
-use std::{collections::HashSet, sync::Arc};
+use std::{collections::HashSet, io, sync::Arc};
 
 use attestry_proof::{
     key::Thumbprint,
@@ -27,9 +27,27 @@ const BYTES_MAX: u64 = 128 << 10;
 /// The set that is being sent, and the next.
 const SETS_IN_MEMORY: usize = 2;
 
+/// The parts of a member to load.
+#[derive(Clone, Copy)]
+pub(super) struct Parts {
+    /// Attestations and statuses.
+    pub(super) evidence: bool,
+    pub(super) lists: bool,
+    /// Only together with the lists.
+    pub(super) files: bool,
+}
+
+impl Parts {
+    pub(super) const ALL: Self = Self { evidence: true, lists: true, files: true };
+    pub(super) const EVIDENCE: Self = Self { evidence: true, lists: false, files: false };
+    pub(super) const LISTS: Self = Self { evidence: false, lists: true, files: false };
+    pub(super) const FILES: Self = Self { evidence: false, lists: true, files: true };
+}
+
 /// What is sent of a member, as far as it is small enough to wait in memory.
+#[derive(Default)]
 pub(super) struct Loaded {
-    pub(super) attestations: Vec<u8>,
+    pub(super) attestations: Vec<Vec<u8>>,
     pub(super) signers: HashSet<Thumbprint>,
     /// See [`ReleasesService::narrowing_status`].
     pub(super) narrowing: Vec<Proven>,
@@ -45,16 +63,20 @@ impl ReleasesService {
         self: &Arc<Self>,
         download: &Arc<Download>,
         page: &[MemberRecord],
-        with_files: bool,
+        mut parts: Parts,
     ) -> BoxStream<'static, Option<Loaded>> {
+        // Only a few downloads at a time keep lists and files in memory.
+        let memory = self.kernel.read_ahead.try_acquire();
+        parts.lists &= memory.is_some();
         let sets = Vec::from_iter(page.chunks(SET_SIZE).map(<[_]>::to_vec));
         let (service, download) = (Arc::clone(self), Arc::clone(download));
         let load = move |set: Vec<MemberRecord>| {
+            let _held = &memory;
             let (service, download, count) =
                 (Arc::clone(&service), Arc::clone(&download), set.len());
             let task = tokio::spawn(async move {
                 let load = async |record: &MemberRecord| match record.current {
-                    true => service.load_member(&record.member, &download, with_files).await.ok(),
+                    true => service.load_member(&record.member, &download, parts).await.ok(),
                     false => None,
                 };
                 in_sets(Vec::from_iter(set.iter().map(load))).await
@@ -85,7 +107,7 @@ impl ReleasesService {
                 let mut pieces = opened.into_stream();
                 while pieces.next().await.transpose().map_err(VaultError::from)?.is_some() {}
             }
-            self.load_member(member, download, false).await
+            self.load_member(member, download, Parts::EVIDENCE).await
         };
         match checked.await {
             Err(error) if error.is_damage() => {
@@ -99,31 +121,43 @@ impl ReleasesService {
         }
     }
 
+    /// Notes a member whose sending failed, unless the recipient has gone or was too slow, which are errors of other kinds.
+    pub(super) fn suspect(&self, member: &Member, error: &io::Error) {
+        if error.kind() == io::ErrorKind::Other {
+            self.suspects.lock().insert(member.submission);
+        }
+    }
+
     #[boxed]
     async fn load_member(
         &self,
         member: &Member,
         download: &Download,
-        with_files: bool,
+        parts: Parts,
     ) -> Result<Loaded, ServiceError> {
-        let id = member.submission;
-        let (attestations, signers) = self.released_attestations(id, &download.snapshot).await?;
-        regroup().await;
-        let mut narrowing = Vec::new();
-        for record in self.records_of(&[id]).await? {
-            narrowing.extend(self.narrowing_status(download, &record).await?);
+        let (id, mut loaded) = (member.submission, Loaded::default());
+        if parts.evidence {
+            (loaded.attestations, loaded.signers) =
+                self.released_attestations(id, &download.snapshot).await?;
+            regroup().await;
+            for record in self.records_of(&[id]).await? {
+                loaded.narrowing.extend(self.narrowing_status(download, &record).await?);
+            }
+            regroup().await;
         }
-        regroup().await;
-        let openings = if with_files { self.short_openings(member).await? } else { None };
-        let (mut files, mut room) = (Vec::new(), BYTES_MAX);
-        let sides = openings.iter().flat_map(|it| [&it.request, &it.deliverable]);
+        if parts.lists {
+            loaded.openings = self.short_openings(member).await?;
+        }
+        let mut room = BYTES_MAX;
+        let openings = loaded.openings.iter().filter(|_| parts.files);
+        let sides = openings.flat_map(|it| [&it.request, &it.deliverable]);
         for file in Vec::from_iter(sides.flat_map(|side| side.files())) {
             let Some(left) = room.checked_sub(file.size) else { break };
             let opened = self.kernel.vault.open_file(id, file.sha256, Some(0..file.size)).await?;
-            files.push(opened.into_bytes().await.map_err(VaultError::from)?);
+            loaded.files.push(opened.into_bytes().await.map_err(VaultError::from)?);
             room = left;
         }
-        Ok(Loaded { attestations: attestations.concat(), signers, narrowing, openings, files })
+        Ok(loaded)
     }
 
     /// A member's lists, if they have few files.

@@ -28,7 +28,7 @@ use uuid::Uuid;
 
 use super::{
     MEMBERS_PER_PAGE, ReleasesService,
-    ahead::Loaded,
+    ahead::{Loaded, Parts},
     delivery::{DeliveryRecord, MEMBERS_PER_RECORD},
     evidence::{Download, Proven},
 };
@@ -88,9 +88,9 @@ impl ReleasesService {
         self.write_words(download, archive)?;
         // After the words: whoever has this checkpoint knows that all other members are still as released.
         archive.add("checkpoint", &download.snapshot.note)?;
-        let (mut known, memory) = (HashSet::new(), self.kernel.read_ahead.try_acquire());
+        let mut known = HashSet::new();
         loop {
-            let mut ahead = self.load_ahead(download, &page, memory.is_some());
+            let mut ahead = self.load_ahead(download, &page, Parts::ALL);
             for MemberRecord { member, current } in &page {
                 let (id, loaded) =
                     (member.submission, archive.runtime.block_on(ahead.next()).flatten());
@@ -108,14 +108,8 @@ impl ReleasesService {
                 };
                 if let Some(loaded) = loaded {
                     let state = (&mut known, &mut read_at);
-                    self.write_member((member, loaded), download, state, archive).inspect_err(
-                        |error| {
-                            // A recipient that has gone, or is too slow, causes an error of another kind.
-                            if error.kind() == io::ErrorKind::Other {
-                                self.suspects.lock().insert(id);
-                            }
-                        },
-                    )?;
+                    self.write_member((member, loaded), download, state, archive)
+                        .inspect_err(|error| self.suspect(member, error))?;
                 } else {
                     delivery.admits(id, false);
                     archive.add_statements(archive.wait(self.words_since(download, id))?)?;
@@ -246,7 +240,7 @@ impl ReleasesService {
             }
         }
         archive.add_statements(loaded.narrowing)?;
-        archive.add(&format!("attestations/{id}"), &loaded.attestations)?;
+        archive.add(&format!("attestations/{id}"), &loaded.attestations.concat())?;
         archive.add(&format!("openings/{id}"), &openings.to_line())?;
         let begun = download.begun.filter(|begun| begun.submission == id);
         let (whole, bytes) = begun.map_or((0, 0), |begun| (begun.files, begun.bytes));

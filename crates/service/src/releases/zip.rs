@@ -1,9 +1,11 @@
 //! A release as a ZIP archive with the files that `attestry release export` writes, for browsers.
 //!
 //! Nothing is staged on disk: each list is one pass over the members. Memory holds the archive's directory and a few
-//! facts per member, which the limits below bound. If a member is suspended or recalled meanwhile, the download fails.
+//! facts per member, which the limits below bound. If a member is suspended or recalled meanwhile, the download fails. A damaged
+//! one is left out and named.
 
 use std::{
+    cell::RefCell,
     collections::{BTreeSet, HashMap, HashSet},
     io::{self, Write},
     sync::Arc,
@@ -32,7 +34,12 @@ use futures_util::{Stream, StreamExt as _};
 use tokio::runtime::Handle;
 use uuid::Uuid;
 
-use super::{Download, ReleasesService, delivery::DeliveryRecord, evidence::Proven};
+use super::{
+    Download, ReleasesService,
+    ahead::{Loaded, Parts},
+    delivery::DeliveryRecord,
+    evidence::Proven,
+};
 use crate::{
     ServiceError, boxed,
     kernel::{
@@ -43,6 +50,8 @@ use crate::{
 
 const MEMBERS_MAX: u32 = 20_000;
 const FILES_MAX: u64 = 100_000;
+/// Names the members that were left out because they are damaged.
+const NOT_SENT: &str = "NOT-SENT.txt";
 
 /// Whether a release with so many members and files is offered as a ZIP archive.
 #[must_use]
@@ -85,8 +94,12 @@ impl ReleasesService {
     ) -> impl Stream<Item = io::Result<Bytes>> + Send + 'static {
         let runtime = Handle::current();
         pieces::send(self.kernel.streams.clone(), move |sink| {
-            let source = Source { service: &self, download: &download, members: &members, runtime };
+            let download = Arc::new(download);
             let mut delivery = DeliveryRecord::new(&self, &download);
+            let sent =
+                RefCell::new(Vec::from_iter(members.iter().filter(|it| it.current).copied()));
+            let source =
+                Source { service: &self, download: &download, members: &members, sent, runtime };
             source.wait(delivery.begin_page(&[], &members))?;
             let writer = Writer {
                 source: &source,
@@ -95,8 +108,11 @@ impl ReleasesService {
                 set: EvaluationSet::default(),
                 facts: HashMap::new(),
                 statements: HashSet::new(),
+                damaged: BTreeSet::new(),
             };
-            writer.write()?;
+            for id in writer.write()? {
+                delivery.admits(id, false);
+            }
             source.runtime.block_on(delivery.finish());
             Ok(())
         })
@@ -105,9 +121,11 @@ impl ReleasesService {
 
 /// Blocking access to a release's content.
 struct Source<'a> {
-    service: &'a ReleasesService,
-    download: &'a Download,
+    service: &'a Arc<ReleasesService>,
+    download: &'a Arc<Download>,
     members: &'a [MemberRecord],
+    /// The members that are current and not known to be damaged.
+    sent: RefCell<Vec<MemberRecord>>,
     runtime: Handle,
 }
 
@@ -122,21 +140,33 @@ impl Source<'_> {
     }
 
     /// Visits the members that are delivered, and authorizes each again.
-    fn each_member(&self, mut visit: impl FnMut(&Member) -> io::Result<()>) -> io::Result<()> {
-        self.members.iter().filter(|record| record.current).try_for_each(|record| {
+    fn each_member(
+        &self,
+        parts: Parts,
+        mut visit: impl FnMut(&Member, Option<Loaded>) -> io::Result<()>,
+    ) -> io::Result<()> {
+        let sent = self.sent.borrow();
+        let mut ahead = self.service.load_ahead(self.download, &sent, parts);
+        sent.iter().try_for_each(|MemberRecord { member, .. }| {
+            let loaded = self.runtime.block_on(ahead.next()).flatten();
             self.wait(self.service.require_entitled(self.download))?;
-            self.require_current(record.member.submission)?;
-            visit(&record.member)
+            self.require_current(member.submission)?;
+            visit(member, loaded).inspect_err(|error| self.service.suspect(member, error))
         })
     }
 
+    /// Visits each member's lists, with the content of its first files if `parts` has them.
     fn each_opening(
         &self,
-        mut visit: impl FnMut(&MemberOpenings) -> io::Result<()>,
+        parts: Parts,
+        mut visit: impl FnMut(&MemberOpenings, &[Vec<u8>]) -> io::Result<()>,
     ) -> io::Result<()> {
-        self.each_member(|member| {
-            let (openings, _turn) = self.wait(self.service.openings_of(member, false))?;
-            visit(&openings)
+        self.each_member(parts, |member, loaded| match loaded {
+            Some(Loaded { openings: Some(openings), files, .. }) => visit(&openings, &files),
+            _ => {
+                let (openings, _turn) = self.wait(self.service.openings_of(member, false))?;
+                visit(&openings, &[])
+            }
         })
     }
 
@@ -158,7 +188,7 @@ impl Source<'_> {
         facts: &HashMap<Uuid, StatedFacts>,
         mut visit: impl FnMut(&TaskRow) -> io::Result<()>,
     ) -> io::Result<()> {
-        self.each_opening(|member| {
+        self.each_opening(Parts::FILES, |member, loaded| {
             let (id, mut failure) = (member.submission, None);
             let stated = facts.get(&id).cloned().unwrap_or_default();
             let row = set.row_from(
@@ -166,6 +196,10 @@ impl Source<'_> {
                 &stated,
                 &|role, path| stored_path(id, role, path),
                 &mut |file| {
+                    let mut loaded = files_of(member).zip(loaded);
+                    if let Some((_, bytes)) = loaded.find(|(it, _)| it.2.sha256 == file.sha256) {
+                        return Some(bytes.clone());
+                    }
                     let mut bytes = Vec::new();
                     self.copy(id, file, &mut bytes).map_err(|error| failure = Some(error)).ok()?;
                     Some(bytes)
@@ -184,34 +218,40 @@ struct Writer<'a, W: Write> {
     facts: HashMap<Uuid, StatedFacts>,
     /// Names of the statements written so far.
     statements: HashSet<String>,
+    damaged: BTreeSet<Uuid>,
 }
 
 impl<W: Write> Writer<'_, W> {
-    fn write(mut self) -> io::Result<()> {
+    /// Returns the members that were left out because they are damaged.
+    fn write(mut self) -> io::Result<BTreeSet<Uuid>> {
         let source = self.source;
         add_list(&mut self.zip, MEMBERS, |list| {
             source.members.iter().try_for_each(|it| list.write_all(it.member.to_line().as_bytes()))
         })?;
         self.zip.add(CHECKPOINT, &source.download.snapshot.note)?;
-        let signers = self.write_attestations()?;
-        self.write_statements(signers)?;
+        let (signers, narrowing) = self.write_attestations()?;
+        self.write_damaged()?;
+        self.write_statements(signers, narrowing)?;
         self.write_files()?;
         self.write_tasks()?;
         self.write_documents()?;
-        self.zip.finish().map(drop)
+        self.zip.finish().map(|_| self.damaged)
     }
 
-    /// Returns the keys that signed them.
-    fn write_attestations(&mut self) -> io::Result<BTreeSet<Thumbprint>> {
-        let (source, mut signers) = (self.source, BTreeSet::new());
+    /// Returns the keys that signed them, and the statuses that narrow a member's purposes. This first pass also finds the
+    /// damaged members.
+    fn write_attestations(&mut self) -> io::Result<(BTreeSet<Thumbprint>, Vec<Proven>)> {
+        let (source, mut signers, mut narrowing) = (self.source, BTreeSet::new(), Vec::new());
         add_list(&mut self.zip, ATTESTATIONS, |list| {
-            source.each_member(|member| {
-                let attested = source
-                    .service
-                    .released_attestations(member.submission, &source.download.snapshot);
-                let (statements, keys) = source.wait(attested)?;
-                signers.extend(keys);
-                for statement in &statements {
+            source.each_member(Parts::ALL, |member, loaded| {
+                let loaded = source.service.unless_damaged(member, loaded, source.download);
+                let Some(loaded) = source.wait(loaded)? else {
+                    self.damaged.insert(member.submission);
+                    return Ok(());
+                };
+                signers.extend(loaded.signers);
+                narrowing.extend(loaded.narrowing);
+                for statement in &loaded.attestations {
                     self.card.add_statement(statement);
                     if let Some((submission, facts)) = StatedFacts::facts_in(statement) {
                         self.facts.entry(submission).or_default().add(&facts);
@@ -221,25 +261,40 @@ impl<W: Write> Writer<'_, W> {
                 Ok(())
             })
         })?;
-        Ok(signers)
+        Ok((signers, narrowing))
     }
 
-    fn write_statements(&mut self, signers: BTreeSet<Thumbprint>) -> io::Result<()> {
+    fn write_damaged(&mut self) -> io::Result<()> {
+        if self.damaged.is_empty() {
+            return Ok(());
+        }
+        self.source.sent.borrow_mut().retain(|it| !self.damaged.contains(&it.member.submission));
+        add_list(&mut self.zip, NOT_SENT, |list| {
+            writeln!(
+                list,
+                "This download is incomplete, and does not verify. The service cannot read the submissions below."
+            )?;
+            writeln!(
+                list,
+                "Ask its operator to run `attestry fsck`, and download the release again after the repair.\n"
+            )?;
+            self.damaged.iter().try_for_each(|id| writeln!(list, "{id}"))
+        })
+    }
+
+    fn write_statements(
+        &mut self,
+        signers: BTreeSet<Thumbprint>,
+        narrowing: Vec<Proven>,
+    ) -> io::Result<()> {
         let source @ Source { service, download, .. } = self.source;
         self.add_statements(source.wait(service.release_evidence(download))?)?;
         for key in signers {
             self.add_statements(source.wait(service.key_evidence(key, &download.snapshot))?)?;
         }
-        for MemberRecord { member, current } in source.members {
-            if *current {
-                for record in source.wait(service.records_of(&[member.submission]))? {
-                    self.add_statements(source.wait(service.narrowing_status(download, &record))?)?;
-                }
-            } else {
-                self.add_statements(
-                    source.wait(service.words_since(download, member.submission))?,
-                )?;
-            }
+        self.add_statements(narrowing)?;
+        for MemberRecord { member, .. } in source.members.iter().filter(|it| !it.current) {
+            self.add_statements(source.wait(service.words_since(download, member.submission))?)?;
         }
         self.card.unavailable = self.set.unavailable(download.release.said.purpose);
         Ok(())
@@ -260,20 +315,26 @@ impl<W: Write> Writer<'_, W> {
     fn write_files(&mut self) -> io::Result<()> {
         let source = self.source;
         add_list(&mut self.zip, OPENINGS, |list| {
-            source.each_opening(|member| list.write_all(&member.to_line()))
+            source.each_opening(Parts::LISTS, |member, _| list.write_all(&member.to_line()))
         })?;
         add_list(&mut self.zip, FILE_LIST, |list| {
-            source.each_opening(|member| {
+            source.each_opening(Parts::LISTS, |member, _| {
                 files_of(member).try_for_each(|(path, role, file)| {
                     writeln!(list, "{}", file_row(&path, member.submission, role, file))
                 })
             })
         })?;
-        source.each_opening(|member| {
+        source.each_opening(Parts::FILES, |member, loaded| {
             self.card.add_files(member);
-            for (path, _, file) in files_of(member) {
+            for (number, (path, _, file)) in files_of(member).enumerate() {
                 let mut entry = self.zip.open(&path, file.size)?;
-                source.copy(member.submission, file, &mut entry)?;
+                match loaded.get(number) {
+                    Some(content) => {
+                        source.require_current(member.submission)?;
+                        entry.write_all(content)?;
+                    }
+                    None => source.copy(member.submission, file, &mut entry)?,
+                }
                 if entry.close() != file.sha256 {
                     return Err(io::Error::other(format!(
                         "a file of {} is damaged",
