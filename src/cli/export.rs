@@ -61,7 +61,7 @@ pub struct Arguments {
     redact_for: Option<String>,
     /// With --case and --for claimant: the compact package, with only the public statuses of each submission. It is small enough
     /// to send, and needs its own verify.html or Attestry 0.1.4.
-    #[arg(long, requires = "case", conflicts_with = "natives")]
+    #[arg(long, requires = "case", conflicts_with_all = ["natives", "format_version"])]
     compact: bool,
     /// Export as of this log size, as given in an earlier audit pack [default: the latest].
     #[arg(long, value_name = "SIZE")]
@@ -95,6 +95,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         return Err(Failure::usage(
             "only the claimant's package has a compact form; add --for claimant",
         ));
+    }
+    if arguments.reader() == CLAIMANT && arguments.case.is_none() {
+        return Err(Failure::usage("the claimant's package is of a case; name it with --case"));
     }
     let out = &arguments.out;
     let pack = super::new_file::NewFile::at(out)?;

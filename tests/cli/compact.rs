@@ -64,6 +64,9 @@ async fn it_proves_each_status_and_no_other() {
     server.step(&officers.first, case, &Step::new("propagating", "stays-locked")).await;
     server.settle().await;
     export("legal", "&compact=true").await.status(400);
+    let earlier = json!({ "of": { "case": case }, "reader": "claimant", "at": 20 });
+    let call = server.post("/api/v1/packs?purpose=case").json(&earlier).by(&officers.first);
+    assert!(call.send().await.status(400).json().to_string().contains("as it is now"));
     let full = unzipped(&export("claimant", "").await.status(200).body);
     let package = export("claimant", "&compact=true").await.status(200).body;
     let files = unzipped(&package);

@@ -269,8 +269,18 @@ pub struct CommandRun {
 
 /// Runs this program in `directory`, and measures its time and memory.
 pub fn run_command(directory: &Path, arguments: &[&str]) -> Result<CommandRun, Failure> {
+    run_program(None, directory, arguments)
+}
+
+/// The same with another build of the program, if one is given.
+pub(super) fn run_program(
+    program: Option<&Path>,
+    directory: &Path,
+    arguments: &[&str],
+) -> Result<CommandRun, Failure> {
     let printed = directory.join("report.json");
-    let mut command = Command::new(std::env::current_exe().map_err(Failure::service)?);
+    let program = program.map_or_else(std::env::current_exe, std::path::absolute);
+    let mut command = Command::new(program.map_err(Failure::service)?);
     command.current_dir(directory).args(arguments).arg("--json");
     command.stdin(Stdio::null()).stdout(std::fs::File::create(&printed).map_err(Failure::service)?);
     remove_settings(&mut command);

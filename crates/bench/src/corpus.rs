@@ -50,6 +50,9 @@ pub struct CorpusOptions {
     bytes: Option<u32>,
     #[command(flatten)]
     pub subject: ServiceOptions,
+    /// Another build of attestry to run the lab's commands, for comparison. Default: this one.
+    #[arg(long, value_name = "PROGRAM")]
+    client: Option<PathBuf>,
     /// Reach the database through a relay on loopback that adds this to each round trip.
     #[arg(long, value_name = "MS", requires = "database")]
     database_delay: Option<u16>,
@@ -71,6 +74,8 @@ pub(super) struct Corpus {
     pub contents: Contents,
     pub trust: PathBuf,
     pub directory: TempDir,
+    /// The build that runs the lab's commands, if not this one.
+    pub client: Option<PathBuf>,
     _relay: Option<Relay>,
 }
 
@@ -113,7 +118,8 @@ impl CorpusOptions {
                 .transpose()?;
         }
         let service = self.subject.with_database(database).start(&folder.join("data"))?;
-        Ok(Corpus { service, contents, trust: folder.join(TRUST), directory, _relay: relay })
+        let (trust, client) = (folder.join(TRUST), self.client.clone());
+        Ok(Corpus { service, contents, trust, directory, client, _relay: relay })
     }
 }
 

@@ -8,7 +8,7 @@ use serde::Serialize;
 use tempfile::TempDir;
 
 use super::{
-    child::run_command,
+    child::run_program,
     corpus::{Corpus, CorpusOptions},
     machine::{Machine, median},
 };
@@ -118,7 +118,8 @@ fn export(corpus: &Corpus, caller: &[String], count: u32) -> Result<(f64, u64, T
     let run = |rank: u32| {
         let own = folder.path().join(rank.to_string());
         fs::create_dir(&own).map_err(Failure::service)?;
-        let result = run_command(&own, &[&export[..], &caller].concat())?.result;
+        let result =
+            run_program(corpus.client.as_deref(), &own, &[&export[..], &caller].concat())?.result;
         Ok::<_, Failure>(result["files_received"].as_u64().unwrap_or_default())
     };
     let started = Instant::now();

@@ -96,7 +96,8 @@ fn left_out(reader: Reader, withheld: usize, nothing: &str) -> String {
     match reader {
         Reader::Legal | Reader::Auditor => format!("{nothing} was withheld from the reader."),
         reader => format!(
-            "Exported for: {}. The payloads of {withheld} events were withheld; their hashes are included.",
+            "Exported for: {}. The payloads of {withheld} events were withheld; their hashes are included.\n\
+             Legal holds are not disclosed: an empty holds_in_force does not mean that there was none.",
             reader.as_str()
         ),
     }

@@ -66,7 +66,9 @@ pub(super) fn report_download(
         ));
     }
     output.json(downloaded);
-    if skip_unavailable && downloaded.intact {
+    if !downloaded.not_sent.is_empty() {
+        ExitCode::from(crate::cli::output::REFUSED)
+    } else if skip_unavailable && downloaded.intact {
         ExitCode::SUCCESS
     } else {
         ExitCode::from(downloaded.report.exit_code())

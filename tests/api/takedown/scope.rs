@@ -161,6 +161,39 @@ async fn a_case_about_one_file_spares_a_release_without_it() {
 }
 
 #[tokio::test]
+async fn a_release_after_the_erasure_of_a_file_is_no_exposure() {
+    let office = Office::on(Server::start().await).await;
+    let (scene, id) = (&office.scene, new_id());
+    let server = &scene.server;
+    let admin = server.person(&["admin"], "eve@example.org").await;
+    let release = async |name: &str, path: &str| {
+        let work =
+            version(scene, id, [&[("a.txt", b"Please write it.")], &[(path, path.as_bytes())]])
+                .await;
+        office.accept(&work, &scene.owner).await;
+        let (releases, body) =
+            ("/api/v1/programs/pilot/releases", json!({ "version": name, "purpose": "training" }));
+        let release = server.post(releases).json(&body).by(&admin).send().await.status(201).json();
+        let lab = server.person(&["consumer"], &format!("lab{name}@example.org")).await;
+        server.get(format!("{releases}/{name}/content")).by(&lab).send().await.status(200);
+        (lab, release)
+    };
+    let (lab, first) = release("1", "secret.txt").await;
+    let case = scene.objected_to(&[line(id, b"secret.txt")]).await;
+    scene.reaches(case, "propagating").await;
+    server.send(&crate::api::support::purged(server, &lab, &first, id), &lab).await.status(201);
+    scene.reaches(case, "closed").await;
+    release("2", "public.txt").await;
+    let rows = server.get(format!("/api/v1/cases/{case}/exposure")).by(&scene.first).send().await;
+    let rows = rows.status(200).json();
+    let releases = rows.as_array().unwrap().iter().filter_map(|it| it["release"].as_str());
+    assert_eq!(Vec::from_iter(releases), ["pilot 1"]);
+    let text = certificate(scene, case).await;
+    assert!(text.contains("1 of 1 confirmed") && !text.contains("pilot 2"), "{text}");
+    fsck(office.scene.server).await;
+}
+
+#[tokio::test]
 async fn an_amendment_with_the_same_files_deletes_no_copy() {
     let office = Office::on(Server::start().await).await;
     let (scene, id) = (&office.scene, new_id());

@@ -5,7 +5,10 @@ use std::fs;
 use serde_json::json;
 
 use super::Released;
-use crate::cli::support::{DONE, REFUSED, names};
+use crate::cli::{
+    purge::published,
+    support::{DONE, REFUSED, names},
+};
 
 #[test]
 fn the_next_export_completes_what_a_power_cut_left() {
@@ -35,6 +38,12 @@ fn the_next_export_completes_what_a_power_cut_left() {
 fn a_damaged_member_is_named_and_the_others_arrive() {
     let released = Released::taken_along();
     let home = released.scene.path("");
+    // An earlier suspension must not pass for the reason why a member is missing.
+    let hold = crate::cli::purge::hold(&released.scene, &["--submission", &released.ids[0]]);
+    published(&released.scene, 1);
+    assert_eq!(released.export("1.0", "meanwhile").1["submissions"], 1);
+    crate::cli::purge::end_hold(&released.scene, &hold);
+    published(&released.scene, 0);
     let objects = names(&home).into_iter().filter(|it| it.contains("vault/objects/"));
     let objects = objects.map(|it| home.join(it));
     let large = Vec::from_iter(objects.filter(|it| fs::metadata(it).unwrap().len() > 200_000));
@@ -53,6 +62,10 @@ fn a_damaged_member_is_named_and_the_others_arrive() {
             !arrived.is_empty() && arrived.iter().all(|it| it.starts_with(other)),
             "{arrived:?}"
         );
+        if lost == released.ids[0] {
+            let (code, exported) = released.export("1.0", "meanwhile");
+            assert_eq!((code, &exported["not_sent"]), (REFUSED, &json!([lost])), "{exported}");
+        }
         named.push(lost);
 
         fs::write(object, intact).unwrap();

@@ -17,7 +17,7 @@ use serde::Serialize;
 use uuid::Uuid;
 
 use super::Officers;
-use crate::{child::run_command, corpus::Corpus, machine::Machine, urgent};
+use crate::{child::run_program, corpus::Corpus, machine::Machine, urgent};
 
 const SAMPLE: Duration = Duration::from_millis(100);
 /// Processor time in one sample that counts as work.
@@ -85,7 +85,7 @@ pub(super) async fn measure(corpus: &Corpus, is_urgent: bool) -> Result<Report, 
     let caller = corpus.enroll_lab().await?;
     let lab = |command: &[&str]| {
         let arguments = command.iter().copied().chain(caller.iter().map(String::as_str));
-        run_command(folder, &Vec::from_iter(arguments))
+        run_program(corpus.client.as_deref(), folder, &Vec::from_iter(arguments))
     };
     lab(&["release", "export", "main", &corpus.contents.release, "release"])?;
     lab(&["sync", "--state", "log.state"])?;

@@ -66,7 +66,7 @@ pub struct Downloaded {
     pub files_received: u64,
     /// Members that were damaged or missing, and that this call asked for again.
     pub repaired: BTreeSet<Uuid>,
-    /// Those of them that the service did not send, and for which it published no status.
+    /// Those of them that the service did not send although they are cleared.
     pub not_sent: BTreeSet<Uuid>,
     /// Where this call has moved the edited, damaged and extra files that it found in the release.
     pub saved: Vec<PathBuf>,
@@ -215,6 +215,10 @@ async fn repair(
         write_proofs(transfer, writer).await?;
         // Only now is it known which files are extra in a member whose list was lost.
         not_sent = repair::save_damaged_files(writer, trust, Some(&wanted)).map_err(unusable)?;
+        // A service that reports its format version sends a reinstated member on request, unless it cannot read it.
+        if transfer.client.reported_format_version().is_some() {
+            not_sent.append(&mut absent);
+        }
         not_sent.retain(|id| !absent.contains(id));
     }
     Ok([wanted, not_sent, absent])

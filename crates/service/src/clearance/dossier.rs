@@ -107,7 +107,7 @@ impl ClearanceService {
         self.lists_any(record.id, said.body().commitment.0, &about.erased_files).await
     }
 
-    /// Whether the manifest with this commitment lists any of these files. That of a lost release may list any.
+    /// Whether the manifest with this commitment lists any of these files. An erased one, and that of a lost release, may list any.
     pub(crate) async fn lists_any(
         &self,
         submission: Uuid,
@@ -118,8 +118,8 @@ impl ClearanceService {
         let Some(stored) = stored else {
             return Ok(commitment == attestry_store::releases::lost::UNKNOWN_FILES);
         };
-        let list = self.intake.manifest_in_turn(submission, stored.openings).await?;
-        Ok(list.files().iter().any(|file| files.contains(&file.sha256)))
+        let list = self.list_if_stored(submission, stored.openings).await?;
+        Ok(list.is_none_or(|list| list.files().iter().any(|file| files.contains(&file.sha256))))
     }
 
     async fn review_fact(

@@ -102,17 +102,18 @@ impl ReleasesService {
                         archive.wait(self.member_now(release, id))?.is_some_and(|it| it.current)
                     }
                 };
-                let loaded = match delivery.admits(id, is_current) {
-                    true => archive.wait(self.unless_damaged(member, loaded, download))?,
-                    false => None,
-                };
+                if !delivery.admits(id, is_current) {
+                    archive.add_statements(archive.wait(self.words_since(download, id))?)?;
+                    continue;
+                }
+                // A damaged member gets no statuses: an earlier suspension would pass for the reason why it is missing.
+                let loaded = archive.wait(self.unless_damaged(member, loaded, download))?;
                 if let Some(loaded) = loaded {
                     let state = (&mut known, &mut read_at);
                     self.write_member((member, loaded), download, state, archive)
                         .inspect_err(|error| self.suspect(member, error))?;
                 } else {
                     delivery.admits(id, false);
-                    archive.add_statements(archive.wait(self.words_since(download, id))?)?;
                 }
             }
             if !has_more {

@@ -49,6 +49,14 @@ pub(super) async fn write(
     Ok(outcomes.into_iter().map(settled).collect())
 }
 
+/// Runs updates as one statement. See [`super::Query::update`] for their form.
+pub(super) async fn update(pool: &Pool, statements: &[Statement]) -> Result<(), Error> {
+    let Merged { table, query, values } = Merged::new(statements, Wanted::Nothing);
+    let joined = query.replacen("WHERE", "FROM set_members WHERE", 1);
+    let sql = AssertSqlSafe(format!("{table} {joined} AND set_member < ?")).into_sql_str();
+    Statement { sql, values, is_cached: true }.alone(pool, Wanted::Count).await.map(drop)
+}
+
 /// The rows of each statement. All have the same SQL, and there are at most [`SET_SIZE`].
 pub(super) async fn fetch(
     pool: &Pool,
@@ -142,7 +150,9 @@ impl Merged {
             "?".to_owned()
         });
         // A limit makes both engines run a subquery as it is written, in its own order.
-        if !query.rsplit(')').next().is_some_and(|end| end.contains("LIMIT")) {
+        if wanted != Wanted::Nothing
+            && !query.rsplit(')').next().is_some_and(|end| end.contains("LIMIT"))
+        {
             query += &format!(" LIMIT {}", if wanted == Wanted::FirstRow { 1 } else { i64::MAX });
         } else if wanted == Wanted::FirstRow {
             query = format!("SELECT * FROM ({query}) AS set_first LIMIT 1");

@@ -75,6 +75,7 @@ impl Outcome {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Wanted {
+    Nothing,
     Count,
     FirstRow,
     AllRows,
@@ -105,6 +106,17 @@ impl<T: Send + 'static> Query<T> {
 
     pub(crate) fn execute<'c>(self, on: impl Into<Executor<'c>>) -> Answer<'c, Outcome> {
         self.statement.run(on.into(), Wanted::Count)
+    }
+
+    /// Runs an `UPDATE` that may be repeated, and whose first `WHERE` is its own and has no `OR` outside parentheses. In a set,
+    /// the members' updates become one statement.
+    pub(crate) async fn update(self, pool: &Pool) -> Result<(), Error> {
+        if let Some(member) = Member::current()
+            && let Some(outcome) = member.run(pool, self.statement.clone(), Wanted::Nothing).await
+        {
+            return outcome.map(drop);
+        }
+        self.statement.alone(pool, Wanted::Count).await.map(drop)
     }
 
     /// Runs it on a driver's connection, and returns the number of changed rows.
@@ -140,7 +152,9 @@ macro_rules! run_on {
             };
         }
         let (affected, rows) = match $wanted {
-            Wanted::Count => (query.execute($connection).await?.rows_affected(), Vec::new()),
+            Wanted::Nothing | Wanted::Count => {
+                (query.execute($connection).await?.rows_affected(), Vec::new())
+            }
             Wanted::FirstRow => (0, Vec::from_iter(query.fetch_optional($connection).await?)),
             Wanted::AllRows => (0, query.fetch_all($connection).await?),
         };

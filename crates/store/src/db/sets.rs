@@ -207,6 +207,9 @@ impl Set {
 impl Group {
     async fn run(self) {
         let outcomes = match self.wanted {
+            Wanted::Nothing => merge::update(&self.pool, &self.statements).await.map(|()| {
+                self.replies.iter().map(|_| Ok(Outcome { affected: 0, rows: Vec::new() })).collect()
+            }),
             Wanted::Count => merge::write(&self.pool, self.statements).await,
             wanted => merge::fetch(&self.pool, self.statements, wanted).await.map(|results| {
                 results.into_iter().map(|rows| Ok(Outcome { affected: 0, rows })).collect()
@@ -288,6 +291,18 @@ mod tests {
         }
         let values = db::query_scalar::<i64>("SELECT n FROM t ORDER BY n").fetch_all(pool).await;
         assert_eq!(values.unwrap(), [109, 195, 202, 207]);
+    }
+
+    #[tokio::test]
+    async fn merged_updates_change_what_single_ones_do() {
+        let pool = &pool().await;
+        let update = |(key, old): (i64, i64)| {
+            let sql = "UPDATE t SET n = ? WHERE k = ? AND n = ? AND (SELECT count(*) FROM t WHERE k = 1) = ?";
+            db::query(sql).bind(old * 10).bind(key).bind(old).bind(3).update(pool)
+        };
+        try_in_sets([(1, 7), (2, 9), (2, 2), (3, -5)].map(update)).await.unwrap();
+        let values = db::query_scalar::<i64>("SELECT n FROM t ORDER BY n").fetch_all(pool).await;
+        assert_eq!(values.unwrap(), [-5, 2, 70, 90]);
     }
 
     #[tokio::test]

@@ -86,6 +86,23 @@ pub trait Scope: Send + Sync {
     /// The claims on submissions that are not erased.
     fn claims(&self) -> Answer<'_, Vec<Claim>>;
 
+    /// The claims on these submissions.
+    fn claims_on<'a>(&'a self, submissions: &'a [Uuid]) -> Answer<'a, Vec<Claim>> {
+        Box::pin(async move {
+            Ok(self
+                .claims()
+                .await?
+                .into_iter()
+                .filter(|it| submissions.contains(&it.submission))
+                .collect())
+        })
+    }
+
+    /// Whether there is any claim.
+    fn has_claims(&self) -> Answer<'_, bool> {
+        Box::pin(async move { Ok(!self.claims().await?.is_empty()) })
+    }
+
     /// The newest entry that opened or moved any case.
     fn last_case_step(&self) -> Answer<'_, Option<LeafIndex>>;
 

@@ -1,14 +1,16 @@
-//! The effects that an erasure has on each of its submissions, written for a whole batch at once.
+//! The effects that a case has on each of its submissions, written for a whole batch at once.
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 
 use attestry_proof::{hash::Hash, size::LeafIndex};
 use uuid::Uuid;
 
 use super::{
-    append::{insert_rows, with_rows},
+    append::{insert_rows, with_ids, with_rows},
+    changes,
     legal::effects::{files_erased, joined},
     read::number,
+    releases::effects::note_clearances,
 };
 use crate::{
     db::Connection,
@@ -24,6 +26,7 @@ pub(super) struct BulkEffects<'a> {
     /// The positions of the statement and of its order, and the submission if it is erased whole.
     erased: Vec<(i64, LeafIndex, Option<Uuid>)>,
     published: Vec<(Uuid, &'static str, u8)>,
+    decided: Vec<(Hash, &'a Effect)>,
 }
 
 impl<'a> BulkEffects<'a> {
@@ -46,6 +49,10 @@ impl<'a> BulkEffects<'a> {
             Effect::Published { submission, word } => {
                 self.admit(connection, *submission).await?;
                 self.published.push((*submission, word.status.as_str(), word.purposes.bits()));
+            }
+            Effect::Cleared { submission, .. } => {
+                self.admit(connection, *submission).await?;
+                self.decided.push((leaf, effect));
             }
             _ => return self.write(connection).await.map(|()| false),
         }
@@ -79,7 +86,8 @@ impl<'a> BulkEffects<'a> {
         if self.submissions.is_empty() {
             return Ok(());
         }
-        let Self { ordered, erased, published, .. } = std::mem::take(self);
+        let Self { ordered, erased, published, decided, .. } = std::mem::take(self);
+        write_decisions(connection, &decided).await?;
         insert_rows(connection, ORDERS, 5, &ordered, |query, (at, leaf, case, target)| {
             let query = query.bind(at).bind(&leaf.0[..]).bind(&target.submission.as_bytes()[..]);
             query.bind(&case.as_bytes()[..]).bind(target.files.as_deref().map(joined))
@@ -125,4 +133,20 @@ impl<'a> BulkEffects<'a> {
         .await?;
         Ok(())
     }
+}
+
+async fn write_decisions(
+    connection: &mut Connection,
+    decided: &[(Hash, &Effect)],
+) -> Result<(), StoreError> {
+    let mut updates = BTreeMap::<String, Vec<Uuid>>::new();
+    for (submission, event) in decided.iter().filter_map(|(_, effect)| changes::event_of(effect)) {
+        if let Some(sql) = changes::update_given(event) {
+            updates.entry(sql).or_default().push(submission);
+        }
+    }
+    for (sql, submissions) in &updates {
+        with_ids(connection, &[sql], submissions).await?;
+    }
+    note_clearances(connection, decided).await
 }

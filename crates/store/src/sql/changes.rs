@@ -57,6 +57,16 @@ pub(super) fn event_of(effect: &Effect) -> Option<(Uuid, Event)> {
     Some((*submission, event))
 }
 
+/// The update for an event that records nothing else, for the submissions in the column `item` of the table `given`.
+pub(super) fn update_given(event: Event) -> Option<String> {
+    let set = Vec::from_iter(
+        assignments(event).into_iter().map(|(column, value)| format!("{column} = {value}")),
+    );
+    (!set.is_empty()).then(|| {
+        format!("UPDATE submissions SET {} WHERE id IN (SELECT item FROM given)", set.join(", "))
+    })
+}
+
 /// The update for an effect on a submission, if it changes anything. An attestation is part of an upsert instead.
 pub(super) fn update(index: LeafIndex, effect: &Effect) -> Option<Query> {
     let (submission, event) = event_of(effect)?;

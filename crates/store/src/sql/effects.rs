@@ -218,11 +218,10 @@ async fn apply_one(
         // With the owner's statements, above.
         Effect::Attested { .. } => None,
         // In `BulkEffects`.
-        Effect::Published { .. } | Effect::OrderErasure { .. } | Effect::Erased { .. } => None,
-        Effect::Cleared { .. } => {
-            releases::note_clearance(connection, leaf, effect).await?;
-            changes::update(index, effect)
-        }
+        Effect::Published { .. }
+        | Effect::OrderErasure { .. }
+        | Effect::Erased { .. }
+        | Effect::Cleared { .. } => None,
         Effect::Reviewed { .. } | Effect::Scanned { .. } | Effect::Withdraw { .. } => {
             changes::update(index, effect)
         }

@@ -66,6 +66,12 @@ impl AuditService {
             (false, true) => Depth::Files,
         };
         let matter = Box::pin(self.legal.package(caller, case, audience, depth)).await?;
+        let step = self.kernel.case_record(case).await?.step;
+        if is_for_claimant && at.is_some_and(|at| at.0 <= step.0) {
+            return Err(refused(format!(
+                "the claimant's package describes the case as it is now, and its last step is entry {step}; export it without an earlier log size"
+            )));
+        }
         if matter.response.cover_letter.as_ref().is_some_and(|it| it.is_outdated) {
             let reason = "the case has changed since it was saved; check it against the new draft, and save it again";
             return Err(ServiceError::Malformed {

@@ -185,7 +185,7 @@ impl ClearanceService {
     ) -> Result<BTreeMap<Hash, Claim>, ServiceError> {
         let Some(all) = self.all_versions(submission).await? else { return Ok(BTreeMap::new()) };
         let has_erased_claims = !self.kernel.journal_facts().await?.erased_claims().is_empty();
-        if !has_erased_claims && self.kernel.ledger.scope().claims().await?.is_empty() {
+        if !has_erased_claims && !self.kernel.ledger.scope().has_claims().await? {
             return Ok(BTreeMap::new());
         }
         let is_earlier = |file: &Hash| !current.paths.contains_key(file);
@@ -218,12 +218,9 @@ impl ClearanceService {
     ) -> Result<BTreeMap<Hash, Claim>, ServiceError> {
         let mut disputed =
             Box::pin(self.copies_of_erased_claims(submission, contents, texts)).await?;
-        let mut claims = self.kernel.ledger.scope().claims().await?;
-        claims.retain(|it| it.submission != submission);
-        if claims.is_empty() {
+        if !self.kernel.ledger.scope().has_claims().await? {
             return Ok(disputed);
         }
-        claims.sort_unstable_by_key(|it| it.since);
         let mut holders =
             self.intake.listing_any(&Vec::from_iter(contents.paths.keys().copied())).await?;
         let mut similar: HashMap<Uuid, Vec<(Hash, u64)>> = HashMap::new();
@@ -233,7 +230,10 @@ impl ClearanceService {
             }
         }
         holders.extend(similar.keys());
-        for claim in claims.into_iter().filter(|it| holders.contains(&it.submission)) {
+        let others = Vec::from_iter(holders.into_iter().filter(|it| *it != submission));
+        let mut claims = self.kernel.ledger.scope().claims_on(&others).await?;
+        claims.sort_unstable_by_key(|it| it.since);
+        for claim in claims {
             let claimed = match self.claimed_files(claim, contents).await {
                 Err(_) if self.is_destroyed(claim.submission).await? => continue,
                 claimed => claimed?,

@@ -86,7 +86,7 @@ impl LegalService {
         &self,
         target: &ConcernedSubmission,
     ) -> Result<Vec<Uuid>, ServiceError> {
-        if target.files.as_ref().is_none_or(Vec::is_empty) {
+        if target.files.is_none() {
             return Ok(Vec::new());
         }
         let submission = target.submission;
@@ -96,8 +96,11 @@ impl LegalService {
         }
         let named = self.intake.with_extracted_text(target.clone()).await?.files;
         let mut named = BTreeSet::from_iter(named.into_iter().flatten());
-        // A reopened case still asks for the deletion of what it erased before.
+        // A case forgets the files that it has erased, and still asks for their deletion.
         named.extend(self.kernel.statements_about(submission).await?.erased_files);
+        if named.is_empty() {
+            return Ok(Vec::new());
+        }
         let mut affected = BTreeSet::new();
         for commitment in released.iter().flat_map(|(_, lists)| *lists).collect::<BTreeSet<_>>() {
             if self.clearance.lists_any(submission, commitment, &named).await? {

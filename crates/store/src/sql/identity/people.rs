@@ -441,8 +441,7 @@ impl People for SqlLedger {
                 .bind(scan.map(|at| number(at.0)))
                 .bind(number(policy_version))
                 .bind(matters.holds)
-                .bind(matters.open_cases)
-                .execute(&self.writer)
+                .bind(matters.open_cases).update(&self.writer)
                 .await?;
             Ok(())
         }

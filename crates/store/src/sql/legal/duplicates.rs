@@ -19,7 +19,7 @@ use crate::{
     legal::search::Term,
 };
 
-/// Marks in one query: about as many as a file has.
+/// Marks in one statement: about as many as a file has.
 const MARKS_AT_ONCE: usize = 512;
 /// Marks written in one transaction. Other writers wait for it.
 const MARKS_PER_COMMIT: usize = 16 * MARKS_AT_ONCE;
@@ -136,22 +136,26 @@ Ok(()) }.boxed()
 
     fn banned_marks<'a>(&'a self, marks: &'a [i64]) -> Answer<'a, Vec<BannedMark>> {
         async move {
-            let mut found = Vec::new();
-            for group in marks.chunks(MARKS_AT_ONCE) {
-                let sql = format!(
-                    "SELECT mark, fingerprint, submission, total FROM banned_marks WHERE mark IN {}",
-                    placeholders(group.len(), 1)
-                );
-                let query = db::query_as(sqlx::AssertSqlSafe(sql));
-                let query = group.iter().fold(query, |query, mark| query.bind(*mark));
-                let rows: Vec<(i64, Vec<u8>, Vec<u8>, i64)> = query.fetch_all(&self.readers).await?;
-                for (mark, fingerprint, submission, total) in rows {
-                    let (fingerprint, submission) = (digest(&fingerprint)?, id(&submission)?);
-                    let total = usize::try_from(total).map_err(|_| corrupt("ban", 0))?;
-                    found.push(BannedMark { mark, fingerprint, submission, total });
-                }
-            }
-            Ok(found)
+            // The marks are one parameter, so that the lookups of a set can be merged.
+            let marks = Vec::from_iter(marks.iter().map(i64::to_string)).join(",");
+            let query = match self.readers.sqlite() {
+                Some(_) => db::query_as(
+                    "SELECT mark, fingerprint, submission, total FROM banned_marks
+                     WHERE mark IN (SELECT value FROM json_each('[' || ? || ']'))",
+                ),
+                None => db::query_as(
+                    "SELECT mark, fingerprint, submission, total FROM banned_marks
+                     WHERE mark = ANY (CAST(string_to_array(?, ',') AS bigint[]))",
+                ),
+            };
+            let rows: Vec<(i64, Vec<u8>, Vec<u8>, i64)> =
+                query.bind(marks).fetch_all(&self.readers).await?;
+            let banned = |(mark, fingerprint, submission, total): (i64, Vec<u8>, Vec<u8>, i64)| {
+                let (fingerprint, submission) = (digest(&fingerprint)?, id(&submission)?);
+                let total = usize::try_from(total).map_err(|_| corrupt("ban", 0))?;
+                Ok(BannedMark { mark, fingerprint, submission, total })
+            };
+            rows.into_iter().map(banned).collect()
         }
         .boxed()
     }

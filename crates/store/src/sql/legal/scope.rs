@@ -48,8 +48,9 @@ fn digest(bytes: &[u8]) -> Result<Hash, StoreError> {
     Hash::from_slice(bytes).ok_or_else(|| corrupt("digest", 0))
 }
 
-impl Scope for SqlLedger {
-    fn claims(&self) -> Answer<'_, Vec<Claim>> {
+impl SqlLedger {
+    /// Runs a variant of [`CLAIMS`], whose further parameters are these IDs.
+    async fn read_claims(&self, sql: String, ids: &[Uuid]) -> Result<Vec<Claim>, StoreError> {
         type Row = (Vec<u8>, Vec<u8>, Vec<u8>, i64);
         let claim = |(case, list, submission, since): Row| {
             Ok(Claim {
@@ -59,12 +60,34 @@ impl Scope for SqlLedger {
                 since: index_of(since)?,
             })
         };
+        let query = db::query_as(sqlx::AssertSqlSafe(sql));
+        let query = OWN_GROUNDS.into_iter().fold(query, |query, it| query.bind(it));
+        let query = ids.iter().fold(query, |query, id| query.bind(&id.as_bytes()[..]));
+        query.fetch_all(&self.readers).await?.into_iter().map(claim).collect()
+    }
+}
+
+impl Scope for SqlLedger {
+    fn claims(&self) -> Answer<'_, Vec<Claim>> {
+        self.read_claims(CLAIMS.to_owned(), &[]).boxed()
+    }
+
+    fn claims_on<'a>(&'a self, submissions: &'a [Uuid]) -> Answer<'a, Vec<Claim>> {
         async move {
-            let query =
-                OWN_GROUNDS.into_iter().fold(db::query_as(CLAIMS), |query, it| query.bind(it));
-            query.fetch_all(&self.readers).await?.into_iter().map(claim).collect()
+            let (any, mut claims) =
+                (CLAIMS.replace(" INDEXED BY submissions_quarantined", ""), Vec::new());
+            for group in row_groups(submissions) {
+                let sql = format!("{any} AND submissions.id IN {}", placeholders(group.len(), 1));
+                claims.extend(self.read_claims(sql, group).await?);
+            }
+            Ok(claims)
         }
         .boxed()
+    }
+
+    fn has_claims(&self) -> Answer<'_, bool> {
+        async move { Ok(!self.read_claims(format!("{CLAIMS} LIMIT 1"), &[]).await?.is_empty()) }
+            .boxed()
     }
 
     fn record_delivery<'a>(&'a self, page: &'a DeliveryPage) -> Answer<'a, ()> {

@@ -3,37 +3,55 @@
 use attestry_proof::{hash::Hash, size::LeafIndex};
 use uuid::Uuid;
 
-use super::{super::read::number, bit};
+use super::{
+    super::{
+        append::{upsert_rows, with_rows},
+        read::number,
+    },
+    bit,
+};
 use crate::{
     db::{self, Connection},
     ledger::{Effect, StoreError},
 };
 
-/// Keeps by which decision, and with which files, a submission is cleared.
-pub(in crate::sql) async fn note_clearance(
+/// Keeps by which decision, and with which files, submissions are cleared. Each decision is about another submission.
+pub(in crate::sql) async fn note_clearances(
     connection: &mut Connection,
-    leaf: Hash,
-    effect: &Effect,
+    decisions: &[(Hash, &Effect)],
 ) -> Result<(), StoreError> {
-    let Effect::Cleared { submission, purposes, granted, files } = effect else { return Ok(()) };
-    for purpose in purposes.iter() {
-        let query = match files.filter(|_| *granted) {
-            Some((request, deliverable)) => db::query(
-                "INSERT INTO clearances (submission, purpose, leaf_hash, request, deliverable)
-                 VALUES (?, ?, ?, ?, ?) ON CONFLICT (submission, purpose) DO UPDATE SET
-                 leaf_hash = excluded.leaf_hash, request = excluded.request, deliverable = excluded.deliverable",
-            )
-            .bind(submission.as_bytes().as_slice())
-            .bind(bit(purpose))
-            .bind(leaf.0.to_vec())
-            .bind(request.0.to_vec())
-            .bind(deliverable.0.to_vec()),
-            None => db::query("DELETE FROM clearances WHERE submission = ? AND purpose = ?")
-                .bind(submission.as_bytes().as_slice())
-                .bind(bit(purpose)),
-        };
-        query.execute(&mut *connection).await?;
+    const GRANT: (&str, &str) = (
+        "INSERT INTO clearances (submission, purpose, leaf_hash, request, deliverable) VALUES ",
+        " ON CONFLICT (submission, purpose) DO UPDATE SET
+         leaf_hash = excluded.leaf_hash, request = excluded.request, deliverable = excluded.deliverable",
+    );
+    const END: &str =
+        "DELETE FROM clearances WHERE (submission, purpose) IN (SELECT item, bits FROM given)";
+    let (mut grants, mut ends) = (Vec::new(), Vec::new());
+    for (leaf, effect) in decisions {
+        let Effect::Cleared { submission, purposes, granted, files } = effect else { continue };
+        for purpose in purposes.iter().map(bit) {
+            match files.filter(|_| *granted) {
+                Some(files) => grants.push((*submission, purpose, *leaf, files)),
+                None => ends.push((*submission, purpose)),
+            }
+        }
     }
+    upsert_rows(
+        connection,
+        GRANT,
+        5,
+        &grants,
+        |query, (id, purpose, leaf, (request, deliverable))| {
+            let query = query.bind(&id.as_bytes()[..]).bind(purpose).bind(&leaf.0[..]);
+            query.bind(&request.0[..]).bind(&deliverable.0[..])
+        },
+    )
+    .await?;
+    with_rows(connection, "item, bits", END, &ends, |query, (id, purpose)| {
+        query.bind(&id.as_bytes()[..]).bind(purpose)
+    })
+    .await?;
     Ok(())
 }
 
@@ -50,6 +68,17 @@ pub(in crate::sql) async fn publish(
     )
     .bind(number(index.0))
     .bind(leaf.as_bytes().as_slice())
+    .bind(release.as_bytes().as_slice())
+    .execute(&mut *connection)
+    .await?;
+    // A new release cannot have the files that a case has erased, so that case does not concern it.
+    db::query(
+        "INSERT INTO spared_releases (case_id, submission, release)
+         SELECT case_id, case_submissions.submission, release FROM release_members
+         CROSS JOIN case_submissions ON case_submissions.submission = release_members.submission AND files = x''
+         WHERE release = ?1 AND NOT EXISTS (SELECT 1 FROM lost_releases WHERE lost_releases.release = ?1)
+         ON CONFLICT DO NOTHING",
+    )
     .bind(release.as_bytes().as_slice())
     .execute(connection)
     .await?;
