@@ -40,7 +40,7 @@ fn an_export_and_a_takedown_work_in_sets() {
     assert!((1.0..8.0).contains(&statements), "{report}");
 
     let report = bench(&[&["takedown", "--whole"][..], &corpus].concat());
-    println!("{report:#}");
+
     assert_eq!(report["erased"], 64);
     assert!(report["compact_package_bytes"].as_u64() > Some(0), "{report}");
 }

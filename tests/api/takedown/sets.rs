@@ -16,6 +16,10 @@ use crate::api::{
 };
 
 async fn submit(scene: &Scene, count: usize) -> Vec<Uuid> {
+    submit_works(scene, count).await.iter().map(|work| work.id).collect()
+}
+
+async fn submit_works(scene: &Scene, count: usize) -> Vec<Work> {
     let one = async |_| {
         let text = Vec::from_iter((0..60).map(|_| {
             crate::api::support::new_id()
@@ -32,7 +36,7 @@ async fn submit(scene: &Scene, count: usize) -> Vec<Uuid> {
         .await
         .unwrap();
         work.attest(&scene.server, &scene.owner).await;
-        work.id
+        work
     };
     let mut ids = Vec::new();
     for some in Vec::from_iter(0..count).chunks(4) {
@@ -152,6 +156,37 @@ async fn no_statement_is_run_for_each_submission() {
     }
     assert_eq!(export(&scene, &all, false).await.0, all.len(), "several batches");
     assert_eq!(counter("sql_merges_failed"), 0);
+}
+
+#[tokio::test]
+async fn decisions_and_statuses_share_statements_and_commits() {
+    const SIZES: [usize; 2] = [4, 36];
+    if !is_alone("api::takedown::sets::decisions_and_statuses_share_statements_and_commits") {
+        return;
+    }
+    let office = Office::on(crate::api::clock::start().await).await;
+    let (scene @ Scene { server, first, owner, .. }, mut costs) = (&office.scene, Vec::new());
+    for count in SIZES {
+        let works = submit_works(scene, count).await;
+        for work in &works {
+            office.accept(work, owner).await;
+        }
+        server.settle().await;
+        let ids = Vec::from_iter(works.iter().map(|work| work.id));
+        assert!(office.is_cleared(&works[count - 1]).await);
+        let held = async {
+            server.send(&hold(server, first, matter_id(), hold_on(&ids)), first).await.status(201);
+            server.settle().await;
+        };
+        costs.push(cost_of(held).await);
+        assert!(!office.is_cleared(&works[count - 1]).await);
+    }
+    let added = (SIZES[1] - SIZES[0]) as u64;
+    // How entries fall into batches depends on timing, and each commit has its own statements.
+    let reads = |it: Cost| it.statements.saturating_sub(15 * it.guard_writes);
+    // A decision outside a set takes more than twenty statements.
+    assert!(reads(costs[1]) < reads(costs[0]) + 6 * added, "{costs:?}");
+    assert!(costs[1].commits < costs[0].commits + added, "{costs:?}");
 }
 
 #[tokio::test]

@@ -171,18 +171,18 @@ macro_rules! statement_types {
                 }
             }
 
-            pub(super) fn parse_kind(kind: StatementKind, text: &str) -> Result<Self, PayloadError> {
+            pub(super) fn parse_kind(kind: StatementKind, text: &str, is_admitted: bool) -> Result<Self, PayloadError> {
                 $( if kind == <$attested_body as AttestationBody>::KIND {
-                    return Attestation::parse(text).map(Self::$attested);
+                    return Attestation::parse(text, is_admitted).map(Self::$attested);
                 } )+
                 $( if kind == <$official_body as OfficialBody>::KIND {
-                    return Official::parse(text).map(Self::$official);
+                    return Official::parse(text, is_admitted).map(Self::$official);
                 } )+
                 $( if kind == <$recorded_body as RecordBody>::KIND {
-                    return Record::parse(text).map(Self::$recorded);
+                    return Record::parse(text, is_admitted).map(Self::$recorded);
                 } )+
                 $( if kind == <$public_body as PublicBody>::KIND {
-                    return Announcement::parse(text).map(Self::$public);
+                    return Announcement::parse(text, is_admitted).map(Self::$public);
                 } )+
                 Err(PayloadError::UnknownKind)
             }

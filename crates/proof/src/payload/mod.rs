@@ -88,6 +88,26 @@ impl Payload {
     /// # Errors
     /// See [`PayloadError`]; the limit of [`MAX_PAYLOAD_BYTES`] is applied first.
     pub fn parse(bytes: &[u8], sealed: bool) -> Result<Self, PayloadError> {
+        Self::parse_with(bytes, sealed, false)
+    }
+
+    /// As [`Self::parse`], for a payload that the service has admitted and stored. If it is sealed, decrypting it has shown that
+    /// it is unchanged, so its spelling is not checked again.
+    #[doc(hidden)]
+    pub fn parse_stored(bytes: &[u8], sealed: bool) -> Result<Self, PayloadError> {
+        Self::parse_with(bytes, sealed, sealed)
+    }
+
+    /// The type of a payload, if it is where our encoders write it. That saves a pass over the text.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn leading_kind(bytes: &[u8]) -> Option<StatementKind> {
+        let starts = [br#"{"schema":1,"type":""#, br#"{"schema":2,"type":""#];
+        let rest = starts.iter().find_map(|it| bytes.strip_prefix(*it))?;
+        StatementKind::parse(str::from_utf8(rest.split(|it| *it == b'"').next()?).ok()?)
+    }
+
+    fn parse_with(bytes: &[u8], sealed: bool, is_admitted: bool) -> Result<Self, PayloadError> {
         #[derive(Deserialize)]
         struct Head {
             #[serde(rename = "type")]
@@ -96,13 +116,10 @@ impl Payload {
         statement::within_limit(bytes.len())?;
         let text = std::str::from_utf8(bytes)
             .map_err(|error| PayloadError::NotUtf8 { valid_up_to: error.valid_up_to() })?;
-        // Our encoders write the type second, which saves a pass. A failure is diagnosed below.
-        if let Some(rest) = [r#"{"schema":1,"type":""#, r#"{"schema":2,"type":""#]
-            .iter()
-            .find_map(|it| text.strip_prefix(it))
-            && let Some(kind) = rest.split('"').next().and_then(StatementKind::parse)
+        // A failure is diagnosed below.
+        if let Some(kind) = Self::leading_kind(bytes)
             && kind.is_sealed() == sealed
-            && let Ok(payload) = Self::parse_kind(kind, text)
+            && let Ok(payload) = Self::parse_kind(kind, text, is_admitted)
         {
             return Ok(payload);
         }
@@ -111,7 +128,7 @@ impl Payload {
         if kind.is_sealed() != sealed {
             return Err(PayloadError::WrongFamily { kind });
         }
-        Self::parse_kind(kind, text)
+        Self::parse_kind(kind, text, is_admitted)
     }
 
     /// What the header of the statement must name as its subject; `None` for `policy`, whose

@@ -246,9 +246,11 @@ macro_rules! frame {
     ($frame:ident, $body:ident) => {
         impl<B: $body> $frame<B> {
             /// Reads text that is known to be within the size limit and to name this kind.
-            pub(super) fn parse(text: &str) -> Result<Self, PayloadError> {
+            pub(super) fn parse(text: &str, is_admitted: bool) -> Result<Self, PayloadError> {
                 let parsed = Self::decode(text)?;
-                json::require_plain(text, &parsed.encode())?;
+                if !is_admitted {
+                    json::require_plain(text, &parsed.encode())?;
+                }
                 parsed.validate()?;
                 Ok(parsed)
             }

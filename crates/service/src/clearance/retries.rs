@@ -2,11 +2,18 @@
 
 use std::collections::{HashSet, VecDeque};
 
-use attestry_store::sets::in_sets;
+use attestry_store::sets::{SET_SIZE, in_sets};
+use tokio::task::JoinSet;
 use uuid::Uuid;
 
-use super::status::{PAGE, left_for_later};
-use crate::{ServiceError, kernel::sync::Mutex};
+use super::status::left_for_later;
+use crate::{
+    ServiceError,
+    kernel::{setback, sync::Mutex},
+};
+
+/// Submissions in one round.
+const PAGE: u32 = 256;
 
 /// The submissions whose last attempt failed, the longest waiting first.
 pub(super) struct Retries(Mutex<VecDeque<Uuid>>);
@@ -25,15 +32,26 @@ impl Retries {
     /// the first page was full.
     pub(super) async fn round<F>(&self, mut due: Vec<Uuid>, work: impl Fn(Uuid) -> F) -> bool
     where
-        F: Future<Output = Result<(), ServiceError>> + Send,
+        F: Future<Output = Result<(), ServiceError>> + Send + 'static,
     {
         let (page, is_behind) = (PAGE as usize, self.keep_first_attempts(&mut due));
         due.extend(self.0.lock().iter().take(page));
-        let attempts = Vec::from_iter(due.iter().copied().map(work));
-        let results = in_sets(attempts).await;
+        // Each set is a task, so that they use several cores.
+        let mut sets = JoinSet::new();
+        for ids in due.chunks(SET_SIZE) {
+            let attempt = |id: &Uuid| {
+                let (id, attempt) = (*id, work(*id));
+                async move { (id, attempt.await) }
+            };
+            sets.spawn(setback::during(in_sets(Vec::from_iter(ids.iter().map(attempt)))));
+        }
+        let (results, setbacks): (Vec<_>, Vec<_>) = sets.join_all().await.into_iter().unzip();
+        if setbacks.contains(&true) {
+            setback::fail_run();
+        }
         let mut failed = self.0.lock();
         failed.retain(|id| !due.contains(id));
-        for (id, result) in due.into_iter().zip(results) {
+        for (id, result) in results.into_iter().flatten() {
             failed.extend(result.is_err().then_some(id));
             left_for_later(id, result);
         }
@@ -56,7 +74,7 @@ mod tests {
 
     #[tokio::test]
     async fn pages_of_failures_delay_neither_other_work_nor_a_repaired_submission() {
-        let (retries, due) = (Retries::new(), Mutex::new(BTreeSet::from_iter(0..300)));
+        let (retries, due) = (Retries::new(), Mutex::new(BTreeSet::from_iter(0..768)));
         let round = async |damaged: u128| {
             let limit = retries.limit() as usize;
             let page = due.lock().iter().take(limit).copied().map(Uuid::from_u128).collect();
@@ -67,12 +85,12 @@ mod tests {
             retries.round(page, work).await
         };
         for is_behind in [true, true, true, false] {
-            assert_eq!(round(250).await, is_behind);
+            assert_eq!(round(640).await, is_behind);
         }
-        assert_eq!(*due.lock(), BTreeSet::from_iter(0..250));
+        assert_eq!(*due.lock(), BTreeSet::from_iter(0..640));
         for _ in 0..3 {
-            assert!(!round(200).await);
+            assert!(!round(512).await);
         }
-        assert_eq!(*due.lock(), BTreeSet::from_iter(0..200));
+        assert_eq!(*due.lock(), BTreeSet::from_iter(0..512));
     }
 }

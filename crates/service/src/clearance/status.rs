@@ -1,6 +1,6 @@
 //! The public word on a submission, one `status` statement for each change, without reasons.
 
-use std::{collections::BTreeSet, time::Duration};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use attestry_log::LogError;
 use attestry_proof::payload::{
@@ -40,14 +40,22 @@ impl ClearanceService {
     ///
     /// # Errors
     /// A failing store.
-    pub(crate) async fn publish_due(&self) -> Result<bool, ServiceError> {
+    pub(crate) async fn publish_due(self: &Arc<Self>) -> Result<bool, ServiceError> {
         let (decisions, statuses) = (&self.failed_decisions, &self.failed_statuses);
         let undecided =
             self.kernel.ledger.people().submissions_undecided(decisions.limit()).await?;
-        let mut is_behind = decisions.round(undecided, |id| self.decide_due(id)).await;
+        let decide = |id| {
+            let service = Arc::clone(self);
+            async move { service.decide_due(id).await }
+        };
+        let mut is_behind = decisions.round(undecided, decide).await;
         let due = self.kernel.ledger.people().submissions_due(statuses.limit()).await?;
         let due = Vec::from_iter(due.iter().map(|record| record.id));
-        is_behind |= statuses.round(due, |id| self.publish_status(id)).await;
+        let publish = |id| {
+            let service = Arc::clone(self);
+            async move { service.publish_status(id).await }
+        };
+        is_behind |= statuses.round(due, publish).await;
         is_behind |= self.check_statuses(None).await.unwrap_or_else(|error| {
             setback::note("suspensions and recalls could not be checked", &error);
             false

@@ -125,8 +125,14 @@ impl IntakeService {
     /// # Errors
     /// A failing store or vault.
     pub(crate) async fn follow_log(&self) -> Result<bool, ServiceError> {
-        // Nothing that is being erased is noted again meanwhile.
-        let _alone = self.index.changing.lock().await;
+        self.follow_page(self.index.changing.lock().await).await
+    }
+
+    /// With the lock, nothing that is being erased is noted again meanwhile.
+    async fn follow_page(
+        &self,
+        _alone: tokio::sync::MutexGuard<'_, ()>,
+    ) -> Result<bool, ServiceError> {
         let key = self.kernel.vault.submission_key(TERMS).await?;
         let mut next = self.searched_up_to(&key).await?;
         self.index.next.store(next.0, Ordering::SeqCst);
@@ -173,7 +179,16 @@ impl IntakeService {
     /// Returns once the index has every entry that any process had logged when it was called.
     pub(crate) async fn catch_up(&self) -> Result<(), ServiceError> {
         let size = self.kernel.ledger.head().await?.map_or(0, |head| head.size.0);
-        while self.index.next.load(Ordering::SeqCst) < size && Box::pin(self.follow_log()).await? {}
+        let is_behind = || self.index.next.load(Ordering::SeqCst) < size;
+        while is_behind() {
+            let alone = self.index.changing.lock().await;
+            // Whoever had the lock may have read that far.
+            if is_behind()
+                && !attestry_store::sets::apart(Box::pin(self.follow_page(alone))).await?
+            {
+                break;
+            }
+        }
         Ok(())
     }
 

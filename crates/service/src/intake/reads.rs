@@ -213,6 +213,7 @@ impl IntakeService {
     pub(crate) async fn await_texts(&self, deciding: Option<Uuid>) -> Result<bool, ServiceError> {
         let texts = self.kernel.ledger.texts();
         self.catch_up().await?;
+        attestry_store::sets::regroup().await;
         if texts.count_due().await? > BACKLOG {
             // Callers retry, and would take the processor from the job that they wait for.
             tokio::time::sleep(ROUND).await;

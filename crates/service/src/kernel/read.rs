@@ -58,7 +58,11 @@ impl Kernel {
             let indices = Vec::from_iter(page.iter().map(|entry| entry.index));
             for (entry, payload) in page.iter().zip(self.payloads_of(id, &indices).await?) {
                 if let Some((bytes, sealed)) = payload {
-                    visit(entry, attestry_proof::payload::Payload::parse(&bytes, sealed)?, bytes);
+                    visit(
+                        entry,
+                        attestry_proof::payload::Payload::parse_stored(&bytes, sealed)?,
+                        bytes,
+                    );
                 }
             }
         }

@@ -370,7 +370,7 @@ impl Kernel {
                 for (entry, payload) in page.iter().zip(payloads) {
                     // An erased statement is none: what it said counts for nothing any more.
                     let Some((bytes, sealed)) = payload else { continue };
-                    let payload = Payload::parse(&bytes, sealed)?;
+                    let payload = Payload::parse_stored(&bytes, sealed)?;
                     let issuer = Thumbprint(entry.issuer);
                     about.add(entry.index, entry.leaf_hash, issuer, payload);
                 }

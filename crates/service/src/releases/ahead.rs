@@ -1,9 +1,8 @@
 //! Loads the members of a download ahead of the thread that sends them, many at a time.
 
-use std::{collections::HashSet, io, sync::Arc};
+use std::{io, sync::Arc};
 
 use attestry_proof::{
-    key::Thumbprint,
     manifest::Role,
     release::{Member, MemberOpenings},
 };
@@ -17,6 +16,7 @@ use futures_util::{StreamExt as _, stream, stream::BoxStream};
 use super::{
     ReleasesService,
     evidence::{Download, Proven},
+    facts::Attestations,
 };
 use crate::{ServiceError, boxed};
 
@@ -47,8 +47,7 @@ impl Parts {
 /// What is sent of a member, as far as it is small enough to wait in memory.
 #[derive(Default)]
 pub(super) struct Loaded {
-    pub(super) attestations: Vec<Vec<u8>>,
-    pub(super) signers: HashSet<Thumbprint>,
+    pub(super) attestations: Attestations,
     /// See [`ReleasesService::narrowing_status`].
     pub(super) narrowing: Vec<Proven>,
     pub(super) openings: Option<MemberOpenings>,
@@ -137,11 +136,11 @@ impl ReleasesService {
     ) -> Result<Loaded, ServiceError> {
         let (id, mut loaded) = (member.submission, Loaded::default());
         if parts.evidence {
-            (loaded.attestations, loaded.signers) =
-                self.released_attestations(id, &download.snapshot).await?;
+            loaded.attestations = self.released_attestations(id, &download.snapshot).await?;
             regroup().await;
             for record in self.records_of(&[id]).await? {
-                loaded.narrowing.extend(self.narrowing_status(download, &record).await?);
+                let consent = Some(loaded.attestations.consent);
+                loaded.narrowing.extend(self.narrowing_status(download, &record, consent).await?);
             }
             regroup().await;
         }

@@ -244,25 +244,23 @@ impl ReleasesService {
     }
 
     /// The newest status of a member that is handed over, if it is cleared for fewer purposes than the consent that the
-    /// consumer receives, as after a withdrawal for one of them.
+    /// consumer receives, as after a withdrawal for one of them. That `consent` is read if the caller does not have it.
     pub(super) async fn narrowing_status(
         &self,
         Download { release, snapshot, .. }: &Download,
         record: &SubmissionRecord,
+        consent: Option<attestry_store::ledger::PurposeSet>,
     ) -> Result<Vec<Proven>, ServiceError> {
         let purposes = record.published.map(|word| word.purposes).unwrap_or_default();
         if !purposes.contains(release.said.purpose) || purposes.iter().count() == Purpose::ALL.len()
         {
             return Ok(Vec::new());
         }
-        let about = self.kernel.statements_about(record.id).await?;
-        let grants_more = |payload: &Payload| match payload {
-            Payload::OwnWork(said) => {
-                said.body().consent.granted().any(|it| !purposes.contains(it))
-            }
-            _ => false,
+        let consent = match consent {
+            Some(consent) => consent,
+            None => self.released_consent(record.id).await?,
         };
-        if !about.newest().into_iter().any(|(.., payload)| grants_more(payload)) {
+        if consent.without(purposes).is_empty() {
             return Ok(Vec::new());
         }
         let (subject, mut from, mut newest) = (Subject::Submission(record.id), record.opened, None);

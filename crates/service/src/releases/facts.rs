@@ -9,12 +9,12 @@ use attestry_proof::{
     cose::SignedStatement,
     hash::Hash,
     key::{PublicKey, Thumbprint},
-    payload::Payload,
+    payload::{Payload, StatementKind as Kind},
     release::{
         Facts, FactsAttachments, FactsMalformed, JointSignature, JointVerifier, SignedFacts,
     },
 };
-use attestry_store::ledger::{EntryRecord, StoredPayload};
+use attestry_store::ledger::{EntryRecord, PurposeSet, StoredPayload};
 use attestry_vault::{KeysError, open_signed_payload};
 use uuid::Uuid;
 
@@ -37,6 +37,24 @@ struct Shown {
     entry: EntryRecord,
     payload: Payload,
     signature: Option<Vec<u8>>,
+}
+
+/// What consumers get of the attestations about a member.
+#[derive(Default)]
+pub(super) struct Attestations {
+    /// Each signed envelope with its receipt and facts, and never its payload.
+    pub(super) statements: Vec<Vec<u8>>,
+    pub(super) signers: HashSet<Thumbprint>,
+    /// The purposes that they consent to.
+    pub(super) consent: PurposeSet,
+}
+
+fn consent_in(shown: &[Shown]) -> PurposeSet {
+    let consent = shown.iter().find_map(|it| match &it.payload {
+        Payload::OwnWork(said) => Some(said.body().consent.granted().collect()),
+        _ => None,
+    });
+    consent.unwrap_or_default()
 }
 
 impl From<FactsMalformed> for ServiceError {
@@ -77,16 +95,22 @@ pub(crate) fn verify_facts(
 }
 
 impl ReleasesService {
-    /// What consumers get of the attestations about a member, one after the other: each signed envelope with its
-    /// receipt and facts, and never its payload. Also answers with the keys that signed them.
+    /// The [`Attestations::consent`] of a member.
+    pub(super) async fn released_consent(
+        &self,
+        submission: Uuid,
+    ) -> Result<PurposeSet, ServiceError> {
+        Ok(consent_in(&self.newest_shown(submission).await?))
+    }
+
     pub(super) async fn released_attestations(
         &self,
         submission: Uuid,
         snapshot: &Snapshot,
-    ) -> Result<(Vec<Vec<u8>>, HashSet<Thumbprint>), ServiceError> {
+    ) -> Result<Attestations, ServiceError> {
         let newest = self.newest_shown(submission).await?;
         let signers = newest.iter().map(|it| Thumbprint(it.entry.issuer)).collect();
-        let mut sequence = Vec::new();
+        let (consent, mut sequence) = (consent_in(&newest), Vec::new());
         for Shown { entry, payload, signature } in newest {
             let facts = Facts::of(&payload).filter(|_| entry.index.0 < snapshot.head.size.0);
             let Some(facts) = facts else { continue };
@@ -103,7 +127,7 @@ impl ReleasesService {
             let facts = Some(SignedFacts { facts, by_contractor, by_service });
             sequence.push(FactsAttachments { facts, joint }.attach_to(&envelope)?);
         }
-        Ok((sequence, signers))
+        Ok(Attestations { statements: sequence, signers, consent })
     }
 
     /// The newest attestation of each kind in [`SHOWN`], in log order. The service's own statements are not decrypted.
@@ -125,7 +149,13 @@ impl ReleasesService {
                     key => key?,
                 };
                 let (payload, signature) = open_signed_payload(&key, under, &digest, &body)?;
-                let payload = Payload::parse(&payload, true)?;
+                if !matches!(
+                    Payload::leading_kind(&payload),
+                    None | Some(Kind::Manifest | Kind::OwnWork | Kind::Effort)
+                ) {
+                    continue;
+                }
+                let payload = Payload::parse_stored(&payload, true)?;
                 if let Some(at) =
                     missing.iter().position(|it| Some(*it) == attestation_kind(&payload))
                 {

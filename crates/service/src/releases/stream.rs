@@ -205,8 +205,9 @@ impl ReleasesService {
             let received: Vec<Uuid> = received.map(|it| it.member.submission).collect();
             for record in archive.wait(self.records_of(&received))? {
                 if record.said.0 >= download.release.said.judged_at {
-                    archive
-                        .add_statements(archive.wait(self.narrowing_status(download, &record))?)?;
+                    archive.add_statements(
+                        archive.wait(self.narrowing_status(download, &record, None))?,
+                    )?;
                 }
             }
         }
@@ -234,14 +235,14 @@ impl ReleasesService {
             Some(openings) => (openings, ListsTurn::default()),
             None => archive.wait(self.openings_of(member, download.is_by_link))?,
         };
-        for key in loaded.signers {
+        for key in loaded.attestations.signers {
             if known.insert(key) {
                 let statements = self.key_evidence(key, &download.snapshot);
                 archive.add_statements(archive.wait(statements)?)?;
             }
         }
         archive.add_statements(loaded.narrowing)?;
-        archive.add(&format!("attestations/{id}"), &loaded.attestations.concat())?;
+        archive.add(&format!("attestations/{id}"), &loaded.attestations.statements.concat())?;
         archive.add(&format!("openings/{id}"), &openings.to_line())?;
         let begun = download.begun.filter(|begun| begun.submission == id);
         let (whole, bytes) = begun.map_or((0, 0), |begun| (begun.files, begun.bytes));

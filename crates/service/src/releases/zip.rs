@@ -249,9 +249,9 @@ impl<W: Write> Writer<'_, W> {
                     self.damaged.insert(member.submission);
                     return Ok(());
                 };
-                signers.extend(loaded.signers);
+                signers.extend(loaded.attestations.signers);
                 narrowing.extend(loaded.narrowing);
-                for statement in &loaded.attestations {
+                for statement in &loaded.attestations.statements {
                     self.card.add_statement(statement);
                     if let Some((submission, facts)) = StatedFacts::facts_in(statement) {
                         self.facts.entry(submission).or_default().add(&facts);

@@ -22,9 +22,15 @@ pub(super) fn is_mergeable(statement: &Statement, wanted: Wanted) -> bool {
     if wanted == Wanted::Count {
         return ["INSERT", "UPDATE", "DELETE"].iter().any(|verb| sql.starts_with(verb));
     }
+    is_short_read(statement, wanted)
+}
+
+/// Whether a statement is a read with few parameters.
+pub(super) fn is_short_read(statement: &Statement, wanted: Wanted) -> bool {
+    let sql = statement.sql.as_str().trim_start();
     let is_read =
         sql.starts_with("SELECT") || sql.starts_with("WITH") && !sql.contains("RETURNING");
-    is_read && statement.values.len() <= PARAMETERS_MAX
+    is_read && wanted != Wanted::Count && statement.values.len() <= PARAMETERS_MAX
 }
 
 /// Runs writes in one transaction. After the outer error, none has happened. A failed commit is each one's own error, because

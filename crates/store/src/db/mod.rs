@@ -3,6 +3,7 @@
 //! The types mirror those of sqlx without being generic over the driver. [`dialect`] says how to write a shared query.
 
 mod dialect;
+mod direct;
 mod merge;
 mod query;
 mod row;
@@ -22,6 +23,7 @@ use crate::{
 };
 
 pub(crate) use self::{
+    direct::DirectReads,
     query::{Query, query, query_as, query_scalar},
     row::{Columns, FromRow, Row, from_sqlite_row},
     value::Value,
@@ -30,8 +32,9 @@ pub(crate) use self::{
 /// Connections to one database.
 #[derive(Clone, Debug)]
 pub(crate) enum Pool {
-    /// The writers of the ledger and the keyring have a capture, for the replica.
-    Sqlite(SqlitePool, Option<Arc<Capture>>),
+    /// The writers of the ledger and the keyring have a capture, for the replica. The readers of the ledger and the search
+    /// index also read directly.
+    Sqlite(SqlitePool, Option<Arc<Capture>>, Option<Arc<DirectReads>>),
     Postgres {
         pool: session::Connections,
         /// For a pool that writes: the statement that takes its lock. Writes are serial, as they are on SQLite,
@@ -54,7 +57,7 @@ pub(crate) struct Session(Connection);
 
 impl From<SqlitePool> for Pool {
     fn from(pool: SqlitePool) -> Self {
-        Self::Sqlite(pool, None)
+        Self::Sqlite(pool, None, None)
     }
 }
 
@@ -69,7 +72,7 @@ impl Pool {
 
     pub(crate) const fn capture(&self) -> Option<&Arc<Capture>> {
         match self {
-            Self::Sqlite(_, capture) => capture.as_ref(),
+            Self::Sqlite(_, capture, _) => capture.as_ref(),
             Self::Postgres { .. } => None,
         }
     }
@@ -86,7 +89,7 @@ impl Pool {
     /// Whether both are handles of one pool.
     fn is(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Sqlite(one, _), Self::Sqlite(other, _)) => {
+            (Self::Sqlite(one, ..), Self::Sqlite(other, ..)) => {
                 std::ptr::eq(one.options(), other.options())
             }
             (Self::Postgres { pool: one, .. }, Self::Postgres { pool: other, .. }) => one.is(other),
@@ -96,7 +99,7 @@ impl Pool {
 
     async fn connection(&self) -> Result<Session, sqlx::Error> {
         Ok(Session(match self {
-            Self::Sqlite(pool, _) => Connection::Sqlite(pool.acquire().await?),
+            Self::Sqlite(pool, ..) => Connection::Sqlite(pool.acquire().await?),
             Self::Postgres { pool, .. } => Connection::Postgres(pool.acquire().await?),
         }))
     }
@@ -104,7 +107,7 @@ impl Pool {
     /// Begins a transaction that no other writer overlaps.
     pub(crate) async fn begin(&self) -> Result<Session, sqlx::Error> {
         match self {
-            Self::Sqlite(pool, capture) => Ok(Session(Connection::SqliteTransaction(
+            Self::Sqlite(pool, capture, _) => Ok(Session(Connection::SqliteTransaction(
                 pool.begin_with("BEGIN IMMEDIATE").await?,
                 capture.as_ref().filter(|it| it.is_active()).cloned().map(Recording::new),
             ))),
@@ -119,7 +122,7 @@ impl Pool {
     /// The driver's pool, if the engine is SQLite.
     pub(crate) const fn sqlite(&self) -> Option<&SqlitePool> {
         match self {
-            Self::Sqlite(pool, _) => Some(pool),
+            Self::Sqlite(pool, ..) => Some(pool),
             Self::Postgres { .. } => None,
         }
     }
@@ -127,7 +130,8 @@ impl Pool {
     /// Waits for every connection to close.
     pub(crate) async fn close(&self) {
         match self {
-            Self::Sqlite(pool, _) => {
+            Self::Sqlite(pool, _, direct) => {
+                direct.iter().for_each(|it| it.close());
                 pool.close().await;
                 crate::sqlite::checkpoint::finished().await;
             }

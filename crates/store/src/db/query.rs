@@ -181,6 +181,16 @@ impl Statement {
 
     /// Runs it on a connection of the pool, without merging it with others.
     pub(super) async fn alone(self, pool: &Pool, wanted: Wanted) -> Result<Outcome, Error> {
+        if let Pool::Sqlite(_, _, Some(direct)) = pool
+            && self.is_cached
+            && merge::is_short_read(&self, wanted)
+        {
+            // A loop of such reads would otherwise never let another task run.
+            tokio::task::coop::consume_budget().await;
+            if let Some(rows) = direct.read(&self, wanted) {
+                return Ok(Outcome { affected: 0, rows });
+            }
+        }
         let mut session = match pool {
             Pool::Postgres { write_lock: Some(_), .. } => pool.begin().await?,
             _ if pool.is_replicated() && is_write(self.sql.as_str()) => pool.begin().await?,

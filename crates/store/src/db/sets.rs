@@ -30,7 +30,7 @@ const SETS_AT_ONCE: usize = 4;
 const LINGER: Duration = Duration::from_millis(10);
 
 tokio::task_local! {
-    static MEMBER: Member;
+    static MEMBER: Option<Member>;
 }
 
 #[derive(Clone)]
@@ -84,6 +84,11 @@ where
     in_sets(work).map(Result::from_iter).boxed()
 }
 
+/// Runs work whose reads do not wait for the other members of a set, because those wait for a lock that it holds.
+pub async fn apart<T>(work: impl Future<Output = T>) -> T {
+    MEMBER.scope(None, work).await
+}
+
 /// Lets the other members of a set catch up, after a step that takes some of them more reads than others.
 pub async fn regroup() {
     let Some(member) = Member::current() else { return };
@@ -113,7 +118,7 @@ fn run_set<'a, T: Send + 'a>(work: Vec<BoxFuture<'a, T>>) -> BoxFuture<'a, Vec<T
     set.state().expected = u64::MAX >> (SET_SIZE - work.len());
     let members = join_all(work.into_iter().enumerate().map(|(number, work)| {
         let member = Member { set: Arc::clone(&set), bit: 1 << number };
-        MEMBER.scope(member.clone(), work).inspect(move |_| member.update(|_| {})).boxed()
+        MEMBER.scope(Some(member.clone()), work).inspect(move |_| member.update(|_| {})).boxed()
     }))
     .boxed();
     Box::pin(async move {
@@ -127,7 +132,7 @@ fn run_set<'a, T: Send + 'a>(work: Vec<BoxFuture<'a, T>>) -> BoxFuture<'a, Vec<T
 
 impl Member {
     pub(super) fn current() -> Option<Self> {
-        MEMBER.try_with(Self::clone).ok()
+        MEMBER.try_with(Option::clone).ok().flatten()
     }
 
     /// `None` if the merged statement failed. The caller then runs its own, so that an error reaches only whom it concerns.

@@ -38,7 +38,7 @@ impl SqliteKeyring {
         migrations::keyring().run(&pool).await?;
         upgrade::move_files_keys(&pool).await?;
         let capture = Capture::of(Database::Keyring, &pool).await?;
-        let pool = Pool::Sqlite(pool, Some(capture));
+        let pool = Pool::Sqlite(pool, Some(capture), None);
         Ok(Self::new(pool.clone(), pool))
     }
 }

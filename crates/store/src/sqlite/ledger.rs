@@ -86,8 +86,8 @@ impl SqliteLedger {
         let search = SearchTerms::beside(path).await?;
         let capture = Capture::of(Database::Ledger, &writer).await?;
         Ok(Self::new(
-            Pool::Sqlite(writer, Some(capture)),
-            Pool::from(readers),
+            Pool::Sqlite(writer, Some(capture), None),
+            Pool::Sqlite(readers, None, Some(crate::db::DirectReads::of(path))),
             tokens,
             search,
             Default::default(),

@@ -79,7 +79,8 @@ impl SearchTerms {
         let writer = Pool::from(writer);
         let free_space = FreeSpace::open(&path, &writer).await?;
         let readers = pool::open(&path, PoolRole::Readers { connections: 2 }).await?;
-        Ok(Self { writer, readers: Pool::from(readers), free_space })
+        let readers = Pool::Sqlite(readers, None, Some(db::DirectReads::of(&path)));
+        Ok(Self { writer, readers, free_space })
     }
 
     pub(crate) async fn close(&self) {

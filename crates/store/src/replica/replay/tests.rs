@@ -49,7 +49,7 @@ impl Scene {
         let pool = pool::open(&self.live[1], PoolRole::Keyring).await.unwrap();
         migrations.run(&pool).await.unwrap();
         let capture = Capture::of(Database::Keyring, &pool).await.unwrap();
-        Pool::Sqlite(pool, Some(capture))
+        Pool::Sqlite(pool, Some(capture), None)
     }
 
     async fn replay(&self, keys: &KeyPair) -> Replay {

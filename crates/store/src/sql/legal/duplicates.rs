@@ -140,8 +140,8 @@ Ok(()) }.boxed()
             let marks = Vec::from_iter(marks.iter().map(i64::to_string)).join(",");
             let query = match self.readers.sqlite() {
                 Some(_) => db::query_as(
-                    "SELECT mark, fingerprint, submission, total FROM banned_marks
-                     WHERE mark IN (SELECT value FROM json_each('[' || ? || ']'))",
+                    "SELECT mark, fingerprint, submission, total FROM json_each('[' || ? || ']') AS sought
+                     CROSS JOIN banned_marks ON mark = sought.value",
                 ),
                 None => db::query_as(
                     "SELECT mark, fingerprint, submission, total FROM banned_marks
