@@ -75,7 +75,13 @@ impl Vault {
         if !names.is_empty()
             && let Some(key) = self.live_key(subject).await?
         {
-            let (rows, wrappers) = self.object_keys(subject).await?;
+            let (rows, wrappers) = match self.object_keys(subject).await {
+                // An erasure has destroyed the key since it was looked up.
+                Err(VaultError::Keys(crate::KeysError::Destroyed { .. })) => {
+                    return Ok(names.to_vec());
+                }
+                found => found?,
+            };
             let described = rows.iter().filter_map(|row| wrappers.open(row).ok()?.0.file);
             digests.extend(described.map(|it| (record_name(&key, &it.sha256), it.sha256)));
         }
