@@ -149,17 +149,17 @@ fn what_the_service_cannot_prove_is_not_said_to_be_in_the_log() {
     let proxy = Proxy::lay();
     let scene = Scene::with(&proxy.settings());
     // The statement that was sent comes back, but without receipt and proof.
-    proxy.replace("/statement", Answer::Unproven);
+    proxy.replace("/transparent-statements", Answer::Unproven);
     let refused = scene.submit(&scene.url(), "out", &["--yes"]).exits(REFUSED);
     assert!(!refused.stdout.contains("is in the log"), "{refused:?}");
     refused.says("own-work.cose").says("does not verify under");
-    proxy.replace("/statement", Answer::Honest);
+    proxy.replace("/transparent-statements", Answer::Honest);
     let entries = scene.entries();
     let done = scene.submit(&scene.url(), "out", &["--yes", "--json"]).exits(DONE).json();
     assert_eq!(scene.entries(), entries, "all of it was logged before");
 
     let id = done["submission"].as_str().unwrap();
-    proxy.replace("/statement", Answer::Unproven);
+    proxy.replace("/transparent-statements", Answer::Unproven);
     let (url, key) = (scene.url(), scene.key("me"));
     let withdraw = ["withdraw", id, "--server", &url, "--key", &key, "--yes"];
     let refused = attestry(&withdraw).exits(REFUSED);

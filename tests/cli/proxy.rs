@@ -24,7 +24,7 @@ pub enum Answer {
     Honest,
     /// Always this.
     Fixed(Vec<u8>),
-    /// The service's statement without what proves it.
+    /// The service's sealed statements without what proves them.
     Unproven,
     /// 502, after the service has carried out the request.
     Lost,
@@ -162,8 +162,13 @@ async fn pass(
         Answer::Lost => return failing(502),
         Answer::Fixed(bytes) => bytes.clone(),
         Answer::Unproven => {
-            let (statement, _) = SignedStatement::parse(&honest).unwrap();
-            Attachments::default().encode(&statement).unwrap()
+            let unproven = |bytes: &[u8]| match SignedStatement::parse(bytes).unwrap() {
+                (_, attached) if attached.payload.is_some() => bytes.to_vec(),
+                (statement, _) => Attachments::default().encode(&statement).unwrap(),
+            };
+            let statements =
+                attestry_proof::cose::statement::split_statements(&honest, 100).unwrap();
+            statements.into_iter().flat_map(unproven).collect()
         }
     };
     response.body(Body::from(bytes)).unwrap()

@@ -36,7 +36,9 @@ impl Place {
 }
 
 /// Whether a withdrawal or a legal hold may need this request. Those are never refused.
-fn is_exempt(method: &Method, path: &str) -> bool {
+fn is_exempt(method: &Method, uri: &axum::http::Uri) -> bool {
+    const RECEIPT_STATEMENTS_MAX: usize = 16;
+    let path = uri.path();
     let segments: Vec<&str> =
         path.strip_prefix("/api/v1").unwrap_or(path).split('/').skip(1).collect();
     match segments.as_slice() {
@@ -47,6 +49,9 @@ fn is_exempt(method: &Method, path: &str) -> bool {
         | ["keys", _, "revocation"] => true,
         ["programs" | "submissions"] | ["submissions", _] | ["entries", _, "statement"] => {
             method == Method::GET
+        }
+        ["transparent-statements"] => {
+            uri.query().is_some_and(|it| it.split([',', '%']).count() <= RECEIPT_STATEMENTS_MAX)
         }
         _ => false,
     }
@@ -62,7 +67,7 @@ fn is_read(parts: &Parts) -> bool {
 /// The place of a request that has not been counted yet, and is to be.
 fn uncounted(parts: &Parts) -> Option<&Place> {
     let place = parts.extensions.get::<Place>()?;
-    (place.0.get().is_none() && !is_exempt(&parts.method, parts.uri.path())).then_some(place)
+    (place.0.get().is_none() && !is_exempt(&parts.method, &parts.uri)).then_some(place)
 }
 
 /// Counts a member's request.
