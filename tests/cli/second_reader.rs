@@ -312,7 +312,9 @@ fn edits_of_a_plan_that_have_no_effect_are_pointed_out() {
 
 #[test]
 fn a_copy_with_an_undecided_listed_name_is_not_sent() {
-    let (folder, (url, requests)) = (Folder::new("It is spelled B r i n e w e l l."), server(None));
+    let (folder, (url, requests)) =
+        (Folder::new("Target Corporation paid. The target_sales table grew."), server(None));
+    fs::write(folder.at("deny.txt"), "Target Corporation").unwrap();
     let run = folder.scrub("copies", &["--second-reader", &url, "--strict"]).exits(REFUSED);
     assert!(run.stderr.contains("it was not sent") && requests.try_recv().is_err(), "{run:?}");
 }
