@@ -359,7 +359,7 @@ mod tests {
     #[test]
     fn scripts_keep_every_line_that_does_something() {
         let script = "// Why.\n/**\n * What.\n */\nif (a) {\n  /** @type {T} */\n  // How.\n  b(`//`); // Here.\n}\n\n";
-        assert_eq!(for_browsers(script), "if(a){b(`//`); // Here.\n}\n");
+        assert_eq!(for_browsers(script), "if(a){b(`//`);// Here.\n}\n");
         assert_eq!(
             tightened(r#"f(a, "b, \" = c", x + +y, / = /)"#),
             r#"f(a,"b, \" = c",x + +y,/ = /)"#

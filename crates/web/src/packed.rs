@@ -30,11 +30,16 @@ pub(super) fn gzip(text: &str, level: Compression) -> Vec<u8> {
 }
 
 pub(super) fn brotli(bytes: &[u8]) -> Vec<u8> {
-    // Higher qualities take ten times as long. The window of 256 KiB holds any asset.
-    let mut packer = brotli::CompressorWriter::new(Vec::new(), 4096, 9, 18);
-    // Writing into memory does not fail.
-    let _written = packer.write_all(bytes);
-    packer.into_inner()
+    const LARGE_BYTES: usize = 39 << 10;
+    let pack = |quality| {
+        // The window of 256 KiB holds any asset.
+        let mut packer = brotli::CompressorWriter::new(Vec::new(), 4096, quality, 18);
+        // Writing into memory does not fail.
+        let _written = packer.write_all(bytes);
+        packer.into_inner()
+    };
+    // The next quality saves 5% and takes ten times as long, which only the largest assets are worth.
+    Some(pack(9)).filter(|it| it.len() < LARGE_BYTES).unwrap_or_else(|| pack(10))
 }
 
 #[cfg(test)]
