@@ -111,8 +111,16 @@ fn a_hold_on_one_member_passes_and_keeps_no_other() {
     released.withdraw(other);
     published(scene, 2);
     let purge = || scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json();
+    // Both members have this file. The held one must keep it, which does not justify another copy.
+    let (shared, stray) = (
+        format!("release/submissions/{other}/request/request/mail.txt"),
+        scene.path("release/mine.txt"),
+    );
+    fs::copy(scene.path(&shared), &stray).unwrap();
     let purged = purge();
     assert_eq!((&purged["removed"], &purged["held"]), (&json!([other]), &json!([held])));
+    assert_eq!(purged["copies"], json!([stray]));
+    fs::remove_file(stray).unwrap();
 
     end_hold(scene, &hold);
     published(scene, 1);

@@ -43,7 +43,13 @@ pub(super) fn report_download(
     skip_unavailable: bool,
     output: &Output,
 ) -> ExitCode {
-    output.line(downloaded.report.to_text(output.has_color()).trim_end());
+    if downloaded.report.verified && !downloaded.not_sent.is_empty() {
+        output.line(
+            "INCOMPLETE: the members that arrived are verified, but cleared ones are missing",
+        );
+    } else {
+        output.line(downloaded.report.to_text(output.has_color()).trim_end());
+    }
     if !downloaded.repaired.is_empty() && downloaded.intact {
         output.line(format_args!(
             "Members that were damaged or missing: {}.",

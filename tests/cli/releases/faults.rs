@@ -65,6 +65,7 @@ fn a_damaged_member_is_named_and_the_others_arrive() {
         if lost == released.ids[0] {
             let (code, exported) = released.export("1.0", "meanwhile");
             assert_eq!((code, &exported["not_sent"]), (REFUSED, &json!([lost])), "{exported}");
+            assert_eq!(exported["verified"], false);
         }
         named.push(lost);
 

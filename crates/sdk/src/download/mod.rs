@@ -162,8 +162,9 @@ async fn download_and_repair(
     }
     Ok(Downloaded {
         directory: directory.to_owned(),
-        verified: report.verified,
-        intact: is_intact(&report),
+        // An earlier suspension can make the verifier accept that a member is missing.
+        verified: report.verified && not_sent.is_empty(),
+        intact: is_intact(&report) && not_sent.is_empty(),
         submissions: card.submissions,
         files: card.files,
         bytes: card.bytes,

@@ -207,8 +207,10 @@ async fn delete_and_confirm(
     let mut stray_copies = Vec::new();
     if !plan.recalled.is_empty() {
         // This comes first, because the staging folder has the only hashes of the recalled files.
-        stray_copies = strays::find_copies(&writer, &ids(&plan.recalled), &staged, staging.path())
-            .map_err(unusable)?;
+        let preserved = plan.suspended.iter().chain(&plan.held).map(|it| it.submission).collect();
+        stray_copies =
+            strays::find_copies(&writer, &ids(&plan.recalled), &preserved, &staged, staging.path())
+                .map_err(unusable)?;
     }
     staging.delete()?;
     writer.leave_as_found().map_err(unusable)?;

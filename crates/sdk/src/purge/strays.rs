@@ -139,6 +139,7 @@ struct Search {
 pub(super) fn find_copies(
     writer: &Writer,
     recalled: &[Uuid],
+    preserved: &HashSet<Uuid>,
     staged: &[MemberFile],
     staging: &Path,
 ) -> io::Result<Vec<PathBuf>> {
@@ -154,12 +155,18 @@ pub(super) fn find_copies(
     let sought = HashSet::<String>::from_iter(contents.0.values().flatten().cloned());
     let (mut listed, mut known) =
         (HashSet::new(), HashSet::<Uuid>::from_iter(recalled.iter().copied()));
+    let mut justified = HashSet::new();
     let mut keep = |file: MemberFile| {
-        listed.insert(directory.join(file.place));
-        // Another member has the same content, so it is not recalled.
+        let path = directory.join(file.place);
+        // Content that a usable member has too is not recalled. A preserved member justifies only its own file.
         if sought.contains(&file.sha256) {
-            contents.remove(&file.sha256);
+            if preserved.contains(&file.submission) {
+                justified.insert(path.clone());
+            } else {
+                contents.remove(&file.sha256);
+            }
         }
+        listed.insert(path);
     };
     each_opening(&directory.join(OPENINGS), |member, _| {
         known.insert(member.submission);
@@ -170,7 +177,9 @@ pub(super) fn find_copies(
     let (mut search, mut copies) =
         (Search { recalled, contents, found: Contents::default() }, Vec::new());
     for root in [&directory, &roots[0]] {
-        for (path, size) in files_below(root).filter(|(path, _)| !path.starts_with(staging)) {
+        for (path, size) in files_below(root)
+            .filter(|(path, _)| !path.starts_with(staging) && !justified.contains(path))
+        {
             let name = path.strip_prefix(root).map_err(io::Error::other)?;
             let is_copy = search.has_content(size, || sha256_of(&path))
                 || !listed.contains(&path)
