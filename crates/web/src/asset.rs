@@ -246,41 +246,26 @@ fn for_browsers(script: &str) -> String {
         let is_comment = line.starts_with("//") || is_in_block || is_block && line.ends_with("*/");
         !line.is_empty() && !is_comment
     });
-    let is_open = |line: &str| {
-        !line.contains("//")
-            && ["{", ";", ",", "(", "[", "&&", "||", "=>"].iter().any(|it| line.ends_with(it))
-    };
-    lines.map(tightened).fold(String::new(), |mut all, line| {
+    let continues = |line: &str| line.ends_with(['{', ';', ',']) && !line.contains("//");
+    lines.fold(String::new(), |mut all, line| {
         // A block needs no semicolon at its end.
         if line.starts_with('}') && all.ends_with(';') {
             all.pop();
         }
-        all + &line + if is_open(&line) { "" } else { "\n" }
+        all + &tightened(line) + if continues(line) { "" } else { "\n" }
     })
 }
 
-/// A line without type annotations and the spaces beside punctuation. Strings stay, and so does everything from a nested template,
-/// a comment or a regular expression on.
+/// A line without the spaces beside punctuation. Strings stay, and so does everything from a template, a comment or a
+/// regular expression on.
 fn tightened(line: &str) -> String {
     const PUNCTUATION: &str = "=,{}();:?&|<>!*[]";
-    let (mut tight, mut quote, mut is_escaped, mut next) = (String::new(), None, false, 0);
+    let (mut tight, mut quote, mut is_escaped) = (String::new(), None, false);
     for (at, c) in line.char_indices() {
-        if at < next {
-            continue;
-        }
-        let rest = &line[at..];
-        if quote.is_none()
-            && rest.starts_with("/** @")
-            && let Some(end) = rest.find("*/ ")
-        {
-            next = at + end + "*/ ".len();
-            continue;
-        }
         let is_mark = |c: char| PUNCTUATION.contains(c);
         match (quote, c) {
             (Some(open), _) => quote = quote.filter(|_| c != open || is_escaped),
             (None, '"' | '\'') => quote = Some(c),
-            (None, '`') if !is_nested(rest) => quote = Some(c),
             (None, '`' | '/') => return tight + &line[at..],
             (None, ' ') if tight.ends_with(is_mark) || line[at + 1..].starts_with(is_mark) => {
                 continue;
@@ -291,13 +276,6 @@ fn tightened(line: &str) -> String {
         tight.push(c);
     }
     tight
-}
-
-/// Whether the template at the start of `text` may have another in it.
-fn is_nested(text: &str) -> bool {
-    text.split('`')
-        .nth(1)
-        .is_none_or(|it| it.contains('\\') || it.matches('{').count() != it.matches('}').count())
 }
 
 /// Where browsers find an asset; nowhere for a name that is none, which a test rules out.
@@ -359,14 +337,10 @@ mod tests {
     #[test]
     fn scripts_keep_every_line_that_does_something() {
         let script = "// Why.\n/**\n * What.\n */\nif (a) {\n  /** @type {T} */\n  // How.\n  b(`//`); // Here.\n}\n\n";
-        assert_eq!(for_browsers(script), "if(a){b(`//`);// Here.\n}\n");
+        assert_eq!(for_browsers(script), "if(a){b(`//`); // Here.\n}\n");
         assert_eq!(
             tightened(r#"f(a, "b, \" = c", x + +y, / = /)"#),
             r#"f(a,"b, \" = c",x + +y,/ = /)"#
-        );
-        assert_eq!(
-            tightened("f(`a, ${b}`, (/** @type {T} */ c) => `${g(`d, e`)}`, h)"),
-            "f(`a, ${b}`,(c)=>`${g(`d, e`)}`, h)"
         );
         for asset in ASSETS.iter().filter(|asset| asset.name.ends_with(".js")) {
             let text = std::str::from_utf8(&asset.plain).unwrap();
