@@ -130,6 +130,10 @@ class Client:
         With `skip_unavailable`, they are listed in `["unavailable"]` instead; `pairs` and tasks.jsonl leave them out.
         """
         result = self._run(lambda member: member.download(program, version, expand(directory)))
+        if result["not_sent"] and result["report"]["verified"]:
+            # An earlier suspension explains the gap to the verifier, so its report names no member.
+            missing = ", ".join(result["not_sent"])
+            raise ServiceError(f"the service did not send {missing}; ask its operator to run attestry fsck")
         if not result["intact" if skip_unavailable else "verified"]:
             raise refusal(result["report"])
         result["unavailable"] = [it["submission"] for it in result["report"]["releases"][0]["findings"]]
