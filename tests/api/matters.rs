@@ -108,6 +108,22 @@ pub async fn open(server: &Server, by: &Member, ground: &str) -> Uuid {
     opened["case"].as_str().unwrap().parse().unwrap()
 }
 
+#[tokio::test]
+async fn a_court_order_may_name_an_organization_and_a_request_for_access_may_not() {
+    let server = Server::start().await;
+    let officer = server.person(&["legal"], "lena@example.org").await;
+    let open = async |ground| {
+        let request = json!({
+            "ground": ground, "claimant": "Vane & Orr", "organization": "Halvorsen Freight Ltd",
+            "letter": "a".repeat(64), "request_id": new_id(),
+        });
+        server.post("/api/v1/letters").json(&request).by(&officer).send().await
+    };
+    open("court-order").await.status(201);
+    let refusal = open("gdpr-access").await.status(400).json();
+    assert!(refusal["detail"].as_str().unwrap().contains("names no organization"), "{refusal}");
+}
+
 async fn page(server: &Server, by: &Member, path: &str) -> String {
     String::from_utf8(sign_in(server, by).await.get(server, path).send().await.status(200).body)
         .unwrap()

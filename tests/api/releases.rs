@@ -318,6 +318,38 @@ async fn a_download_ends_when_the_key_does() {
     assert!(cut.last().unwrap().is_err());
 }
 
+#[tokio::test]
+async fn a_download_for_plain_tools_verifies_if_a_member_is_held_meanwhile() {
+    let scene = Scene::new().await;
+    let (server, service) = (&scene.server, &scene.server.service);
+    let admin = server.person(&["admin"], "eve@example.org").await;
+    let officer = server.person(&["legal"], "lena@example.org").await;
+    let [kept, held] = [scene.cleared().await.id, scene.cleared().await.id];
+    scene.create(&admin, "1.0", "evaluation").await.status(201);
+    let key = service.key(scene.consumer.thumbprint()).await.unwrap();
+    let download = service.download_release(&key, ("pilot", "1.0"), None, SessionMethod::Token);
+    let download = download.await.unwrap().for_plain_tools();
+    server.send(&hold(server, &officer, matter_id(), hold_on(&[held])), &officer).await.status(201);
+    let pieces: Vec<_> =
+        Arc::clone(service).send_release(download).map(Result::unwrap).collect().await;
+
+    let folder = tempfile::tempdir().unwrap();
+    let (release, trust) = (folder.path().join("release"), folder.path().join("log.policy"));
+    tar::Archive::new(&pieces.concat()[..]).unpack(&release).unwrap();
+    for (parts, list) in [("openings", "openings.jsonl"), ("attestations", "attestations.cose")] {
+        std::fs::rename(release.join(parts).join(kept.to_string()), release.join(list)).unwrap();
+        std::fs::remove_dir(release.join(parts)).unwrap();
+    }
+    std::fs::write(&trust, server.get("/trust").send().await.status(200).body).unwrap();
+    let report =
+        attestry_verify::run(&attestry_verify::Arguments::of(vec![release], trust)).unwrap();
+    let text = report.to_text(false);
+    assert!(
+        report.verified && text.contains(&held.to_string()) && text.contains("suspended"),
+        "{text}"
+    );
+}
+
 async fn line_of(scene: &Scene, member: Uuid) -> String {
     let path = format!("{RELEASES}/1.0/members");
     let lines = scene.server.get(path).by(&scene.consumer).send().await.status(200).body;

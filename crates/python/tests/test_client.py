@@ -200,3 +200,10 @@ def test_sync_warns_of_entries_that_need_a_later_version(
     monkeypatch.setattr(admin, "_run", lambda _: {**synced, "unread": [7]})
     with pytest.warns(UserWarning, match="entry 7 .* update Attestry"):
         assert admin.sync("log.state")["unread"] == [7]
+
+
+def test_a_cleared_member_that_is_not_sent_is_an_error_even_if_the_rest_verifies(monkeypatch):
+    result = {"not_sent": ["0198-a", "0198-b"], "report": {"verified": True}, "verified": False, "intact": False}
+    monkeypatch.setattr(attestry.Client, "_run", lambda self, work: result)
+    with pytest.raises(attestry.ServiceError, match="did not send 0198-a, 0198-b; .* fsck"):
+        attestry.Client.__new__(attestry.Client).download("main", "1.0", "release", skip_unavailable=True)

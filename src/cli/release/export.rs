@@ -52,7 +52,7 @@ pub(super) fn report_download(
     }
     if !downloaded.repaired.is_empty() && downloaded.intact {
         output.line(format_args!(
-            "Members that were damaged or missing: {}.",
+            "Damaged or missing members that were downloaded again: {}.",
             downloaded.repaired.len()
         ));
     }

@@ -98,6 +98,12 @@ pub(crate) struct Proven {
     pub(crate) bytes: Vec<u8>,
 }
 
+/// See [`ReleasesService::words_since`].
+pub(super) struct Words {
+    pub(super) statuses: Vec<Proven>,
+    pub(super) are_complete: bool,
+}
+
 impl ReleasesService {
     /// The release, if the caller may download it now. This logs nothing, so it can answer a request that takes no content.
     ///
@@ -176,13 +182,17 @@ impl ReleasesService {
         loop {
             let page = self.members_after(release, after, MEMBERS_PER_PAGE).await?;
             let absent = page.iter().filter(|it| !it.current).map(|it| it.member.submission);
-            let publish = async |id| left_for_later(id, self.clearance.publish_status(id).await);
-            in_sets(Vec::from_iter(absent.map(publish))).await;
+            self.publish_statuses(absent).await;
             match page.last().filter(|_| page.len() == MEMBERS_PER_PAGE as usize) {
                 Some(last) => after = Some(last.member.submission),
                 None => return Ok(()),
             }
         }
+    }
+
+    pub(super) async fn publish_statuses(&self, members: impl Iterator<Item = Uuid>) {
+        let publish = async |id| left_for_later(id, self.clearance.publish_status(id).await);
+        in_sets(Vec::from_iter(members.map(publish))).await;
     }
 
     /// The log as of a checkpoint that witnesses cosigned, if all that a release has to show is under one; else
@@ -219,21 +229,24 @@ impl ReleasesService {
         Ok(statements)
     }
 
-    /// What was published about a member since it was judged: why it is not handed over any more.
+    /// The statuses of a member since it was judged, which say why it is not sent. They are complete if the snapshot has the newest.
     pub(super) async fn words_since(
         &self,
-        Download { release, snapshot, .. }: &Download,
+        release: &ReleaseTold,
+        snapshot: &Snapshot,
         submission: Uuid,
-    ) -> Result<Vec<Proven>, ServiceError> {
+    ) -> Result<Words, ServiceError> {
         let (subject, mut from) =
             (Subject::Submission(submission), LeafIndex(release.said.judged_at));
-        let mut words = Vec::new();
+        let mut words = Words { statuses: Vec::new(), are_complete: false };
         loop {
             let page = self.kernel.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
             for entry in &page {
-                let is_status = entry.content_type == ContentType::Status.as_str();
-                if is_status && entry.index.0 < snapshot.head.size.0 {
-                    words.push(self.public_statement(entry.index, snapshot).await?);
+                if entry.content_type == ContentType::Status.as_str() {
+                    words.are_complete = entry.index.0 < snapshot.head.size.0;
+                    if words.are_complete {
+                        words.statuses.push(self.public_statement(entry.index, snapshot).await?);
+                    }
                 }
                 from = LeafIndex(entry.index.0 + 1);
             }

@@ -85,10 +85,10 @@ impl ReleasesService {
             self.write_for_plain_tools(download, archive)?;
         }
         archive.add_statements(archive.wait(self.release_evidence(download))?)?;
-        self.write_words(download, archive)?;
+        let explained = self.write_words(download, archive)?;
         // After the words: whoever has this checkpoint knows that all other members are still as released.
         archive.add("checkpoint", &download.snapshot.note)?;
-        let mut known = HashSet::new();
+        let (mut known, mut late) = (HashSet::new(), Vec::new());
         loop {
             let mut ahead = self.load_ahead(download, &page, Parts::ALL);
             for MemberRecord { member, current } in &page {
@@ -103,7 +103,7 @@ impl ReleasesService {
                     }
                 };
                 if !delivery.admits(id, is_current) {
-                    archive.add_statements(archive.wait(self.words_since(download, id))?)?;
+                    late.extend((!explained.contains(&id)).then_some(id));
                     continue;
                 }
                 // A damaged member gets no statuses: an earlier suspension would pass for the reason why it is missing.
@@ -117,7 +117,7 @@ impl ReleasesService {
                 }
             }
             if !has_more {
-                return Ok(());
+                return self.write_late_words(download, &late, archive);
             }
             let after = page.last().map(|it| it.member.submission);
             read_at = Some(archive.wait(self.committed_size())?);
@@ -188,16 +188,40 @@ impl ReleasesService {
         }
     }
 
-    /// The published words about members that are not handed over, wherever the download begins.
-    fn write_words(&self, download: &Download, archive: &mut Archive) -> io::Result<()> {
-        let (release, mut after) = (download.release.record.id, None);
+    /// The statuses of members that lost their clearance during the download, under a newer checkpoint. Our clients ask again
+    /// instead, and get everything under one checkpoint.
+    fn write_late_words(
+        &self,
+        download: &Download,
+        late: &[Uuid],
+        archive: &mut Archive,
+    ) -> io::Result<()> {
+        if late.is_empty() || !download.is_for_plain_tools {
+            return Ok(());
+        }
+        archive.runtime.block_on(self.publish_statuses(late.iter().copied()));
+        let snapshot = archive.wait(self.kernel.position(None))?;
+        late.iter().try_for_each(|id| {
+            archive.add_statements(
+                archive.wait(self.words_since(&download.release, &snapshot, *id))?.statuses,
+            )
+        })
+    }
+
+    /// The statuses of members that are not sent, wherever the download begins. Returns the members whose newest status is among them.
+    fn write_words(&self, download: &Download, archive: &mut Archive) -> io::Result<HashSet<Uuid>> {
+        let (release, mut after, mut explained) =
+            (download.release.record.id, None, HashSet::new());
         loop {
             let page = archive.wait(self.members_after(release, after, MEMBERS_PER_PAGE))?;
-            let Some(last) = page.last() else { return Ok(()) };
+            let Some(last) = page.last() else { return Ok(explained) };
             after = Some(last.member.submission);
             for record in page.iter().filter(|record| !record.current) {
-                let words = self.words_since(download, record.member.submission);
-                archive.add_statements(archive.wait(words)?)?;
+                let id = record.member.submission;
+                let words =
+                    archive.wait(self.words_since(&download.release, &download.snapshot, id))?;
+                explained.extend(words.are_complete.then_some(id));
+                archive.add_statements(words.statuses)?;
             }
             // The consumer has these already, so only a statement since the release can have narrowed them.
             let received =

@@ -294,7 +294,9 @@ impl<W: Write> Writer<'_, W> {
         }
         self.add_statements(narrowing)?;
         for MemberRecord { member, .. } in source.members.iter().filter(|it| !it.current) {
-            self.add_statements(source.wait(service.words_since(download, member.submission))?)?;
+            let words =
+                service.words_since(&download.release, &download.snapshot, member.submission);
+            self.add_statements(source.wait(words)?.statuses)?;
         }
         self.card.unavailable = self.set.unavailable(download.release.said.purpose);
         Ok(())

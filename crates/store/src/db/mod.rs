@@ -32,8 +32,7 @@ pub(crate) use self::{
 /// Connections to one database.
 #[derive(Clone, Debug)]
 pub(crate) enum Pool {
-    /// The writers of the ledger and the keyring have a capture, for the replica. The readers of the ledger and the search
-    /// index also read directly.
+    /// The writers of the ledger and the keyring have a capture, for the replica. Readers also read directly.
     Sqlite(SqlitePool, Option<Arc<Capture>>, Option<Arc<DirectReads>>),
     Postgres {
         pool: session::Connections,
@@ -48,7 +47,7 @@ pub(crate) enum Connection {
     Sqlite(PoolConnection<Sqlite>),
     SqliteTransaction(sqlx::Transaction<'static, Sqlite>, Option<Recording>),
     Postgres(session::Session),
-    /// Holds no connection between statements. A member of a [set](sets) needs that, and so does a replicated write.
+    /// Holds no connection between statements. A member of a [set](sets), a direct read and a replicated write need that.
     Any(Pool),
 }
 
@@ -64,7 +63,8 @@ impl From<SqlitePool> for Pool {
 impl Pool {
     /// A connection for reading.
     pub(crate) async fn acquire(&self) -> Result<Session, sqlx::Error> {
-        if sets::Member::current().is_some() || self.is_replicated() {
+        let reads_directly = matches!(self, Self::Sqlite(_, _, Some(_)));
+        if reads_directly || sets::Member::current().is_some() || self.is_replicated() {
             return Ok(Session(Connection::Any(self.clone())));
         }
         self.connection().await

@@ -10,7 +10,7 @@ use super::{
 };
 pub use crate::sql::keyring::SqlKeyring as SqliteKeyring;
 use crate::{
-    db::Pool,
+    db::{DirectReads, Pool},
     keyring::KeyringError,
     replica::{Database, capture::Capture},
 };
@@ -38,7 +38,7 @@ impl SqliteKeyring {
         migrations::keyring().run(&pool).await?;
         upgrade::move_files_keys(&pool).await?;
         let capture = Capture::of(Database::Keyring, &pool).await?;
-        let pool = Pool::Sqlite(pool, Some(capture), None);
-        Ok(Self::new(pool.clone(), pool))
+        let readers = Pool::Sqlite(pool.clone(), None, Some(DirectReads::of(path)));
+        Ok(Self::new(Pool::Sqlite(pool, Some(capture), None), readers))
     }
 }

@@ -73,7 +73,7 @@ impl AuditService {
             )));
         }
         if matter.response.cover_letter.as_ref().is_some_and(|it| it.is_outdated) {
-            let reason = "the case has changed since it was saved; check it against the new draft, and save it again";
+            let reason = "the case has changed since it was saved; check it against the new draft, and save it again on the case's page or with `attestry case reply`";
             return Err(ServiceError::Malformed {
                 what: "cover letter",
                 reason: reason.to_owned(),

@@ -93,6 +93,14 @@ impl LegalService {
                 format!("A letter with the SHA-256 hash {letter}"),
             );
         }
+        if organization.is_some()
+            && !asks("employer")
+            && forms.iter().any(|it| it.ground == request.ground)
+        {
+            return Err(
+                invalid("a notice on this ground names no organization; leave it out").into()
+            );
+        }
         fields.extend(organization.map(|name| ("employer".to_owned(), name.to_owned())));
         let notice = Notice { ground: request.ground.clone(), fields, files: Vec::new() };
         Ok(self.enter_notice(officer, &notice, arrival, link_base).await?.case)

@@ -18,8 +18,12 @@ const WORDS_MAX: usize = 6;
 /// Most distinct places at which a name may begin.
 const STARTS_MAX: usize = 1_000;
 const CONNECTORS: [&str; 9] = ["&", "+", "and", "of", "for", "de", "und", "van", "von"];
-/// Words that introduce a name in a letter.
-const HEADINGS: [&str; 6] = ["To", "From", "Dear", "Re", "Attn", "Cc"];
+/// Words that are capitalized before a name because they begin a heading or a sentence.
+const OPENERS: &str = "To From Dear Re Attn Cc Also Although And As Because Before Both But By For Further However If Moreover Neither \
+    Nor Or Since That Then Therefore Unless When Whereas While With";
+/// Words after which `for` belongs to a name. After any other, it names a client.
+const INSTITUTIONS: &str = "Academy Agency Alliance Association Campaign Center Centre College Commission Council Federation Foundation Fund \
+    Institute Network Office Organisation Organization Partnership School Society Trust";
 
 /// How a name relates to the letter, from the most certain to the least.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -102,14 +106,34 @@ fn compare(words: &[&str], known: &str) -> Option<(Resemblance, String)> {
 
 /// The names that end in a legal form. Each begins on the line on which it ends, since addresses have no punctuation.
 fn with_legal_forms(text: &str) -> Vec<String> {
-    let named = text.lines().flat_map(runs).filter_map(|run| {
-        let end = (2..=run.len().min(WORDS_MAX)).rfind(|end| has_form(&run[..*end].join(" ")))?;
-        // A letter's heading is not part of the name.
-        let start =
-            run.iter().take(end.saturating_sub(2)).take_while(|it| HEADINGS.contains(it)).count();
-        Some(run[start..end].join(" "))
-    });
+    let named = text.lines().flat_map(runs).flat_map(|run| names_in(&run));
     named.take(STARTS_MAX).collect()
+}
+
+/// The names with a legal form in one run, such as `Orr LLP for Acme Ltd and Corvane Inc`.
+fn names_in(mut run: &[&str]) -> Vec<String> {
+    let is_among = |list: &str, word: &str| list.split(' ').any(|it| it == word);
+    let mut names = Vec::new();
+    loop {
+        let is_named = |end: usize| {
+            end <= run.len() && has_form(&run[end.saturating_sub(WORDS_MAX)..end].join(" "))
+        };
+        let Some(mut end) = (2..=run.len()).find(|end| is_named(*end)) else { return names };
+        // A form can have several words, as in `GmbH & Co KG`.
+        while let Some(more) = [1, 2]
+            .into_iter()
+            .find(|more| is_named(end + more) && (*more == 1 || CONNECTORS.contains(&run[end])))
+        {
+            end += more;
+        }
+        let client = (1..end.saturating_sub(2))
+            .rfind(|at| run[*at] == "for" && !is_among(INSTITUTIONS, run[at - 1]));
+        let name = &run[client.unwrap_or(0).max(end.saturating_sub(WORDS_MAX))..end];
+        let is_before = |word: &&&str| CONNECTORS.contains(word) || is_among(OPENERS, word);
+        let start = name.iter().take(name.len() - 2).take_while(is_before).count();
+        names.push(name[start..].join(" "));
+        run = &run[end..];
+    }
 }
 
 impl LegalService {
@@ -197,6 +221,24 @@ mod tests {
             with_legal_forms("To Harbor Data Ltd\nDear Acme Inc\nTo Ltd"),
             ["Harbor Data Ltd", "Acme Inc", "To Ltd"]
         );
+    }
+
+    #[test]
+    fn each_name_of_a_run_is_found_without_the_words_around_it() {
+        for (text, names) in [
+            ("Vane & Orr for Halvorsen Freight Ltd", &["Halvorsen Freight Ltd"][..]),
+            ("J. Smith for Kelvin Boats Ltd", &["Kelvin Boats Ltd"]),
+            ("Also Quenby Tools Ltd objects", &["Quenby Tools Ltd"]),
+            ("Orr LLP for Acme Ltd and Corvane Inc", &["Orr LLP", "Acme Ltd", "Corvane Inc"]),
+            ("the Centre for Freight Studies Ltd", &["Centre for Freight Studies Ltd"]),
+            (
+                "by Lumivert GmbH & Co KG and Marks and Spencer plc",
+                &["Lumivert GmbH & Co KG", "Marks and Spencer plc"],
+            ),
+            ("Vane & Orr for Halvorsen", &[]),
+        ] {
+            assert_eq!(with_legal_forms(text), names, "{text}");
+        }
     }
 
     #[test]
