@@ -18,11 +18,18 @@ const EXTENSION_MAX: usize = 16;
 
 type Tiles = LruCache<(u8, u64), Arc<TileNodes>>;
 
-pub(crate) struct TileCache(Mutex<Tiles>);
+pub(crate) struct TileCache {
+    tiles: Mutex<Tiles>,
+    /// Held while the ledger derives a partial tile, which every proof of that size needs.
+    deriving: tokio::sync::Mutex<()>,
+}
 
 impl Default for TileCache {
     fn default() -> Self {
-        Self(Mutex::new(LruCache::new(TILES_MAX)))
+        Self {
+            tiles: Mutex::new(LruCache::new(TILES_MAX)),
+            deriving: tokio::sync::Mutex::default(),
+        }
     }
 }
 
@@ -42,6 +49,7 @@ impl TileCache {
     async fn get(&self, ledger: &dyn Ledger, tile: TileId) -> Result<Arc<TileNodes>, LogError> {
         let (place, width) = ((tile.level, tile.index), usize::from(tile.width));
         let cached = || self.lock().get(&place).cloned();
+        let mut _turn = None;
         let bytes = match cached() {
             Some(known) if known.hashes().len() >= width => return Ok(known),
             Some(known) if tile.level > 0 && known.hashes().len() + EXTENSION_MAX >= width => {
@@ -53,7 +61,15 @@ impl TileCache {
                 }
                 hashes.iter().flat_map(|it| it.0).collect()
             }
-            _ => ledger.tile(tile).await?.ok_or(TileError::Missing { tile })?,
+            _ => {
+                if tile.level > 0 && width < TILE_WIDTH {
+                    _turn = Some(self.deriving.lock().await);
+                }
+                match cached().filter(|it| it.hashes().len() >= width) {
+                    Some(known) => return Ok(known),
+                    None => ledger.tile(tile).await?.ok_or(TileError::Missing { tile })?,
+                }
+            }
         };
         // Another proof may have needed it meanwhile.
         if let Some(known) = cached().filter(|it| it.hashes().len() >= width) {
@@ -65,6 +81,6 @@ impl TileCache {
     }
 
     fn lock(&self) -> MutexGuard<'_, Tiles> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.tiles.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

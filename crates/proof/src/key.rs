@@ -50,6 +50,13 @@ impl PublicKey {
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, PublicKeyError> {
         let bytes: &[u8; 32] =
             bytes.try_into().map_err(|_| PublicKeyError::Length { found: bytes.len() })?;
+        thread_local! {
+            /// Decoding takes a square root, and neighboring statements mostly have the same key.
+            static LAST: std::cell::Cell<Option<PublicKey>> = const { std::cell::Cell::new(None) };
+        }
+        if let Some(last) = LAST.get().filter(|it| it.as_bytes() == bytes) {
+            return Ok(last);
+        }
         if !is_canonical(bytes) {
             return Err(PublicKeyError::Encoding);
         }
@@ -57,7 +64,9 @@ impl PublicKey {
         if key.is_weak() {
             return Err(PublicKeyError::SmallOrder);
         }
-        Ok(Self { key, thumbprint: thumbprint_of(bytes) })
+        let decoded = Self { key, thumbprint: thumbprint_of(bytes) };
+        LAST.set(Some(decoded));
+        Ok(decoded)
     }
 
     /// The 32-byte encoding.

@@ -42,14 +42,19 @@ impl SubmissionKey {
     /// being readable, and not guessed without this key.
     #[must_use]
     pub fn fingerprint(&self, domain: &str, text: &str) -> Hash {
+        self.fingerprints(domain)(text)
+    }
+
+    /// [`Self::fingerprint`] for many texts, at half the cost for each.
+    #[doc(hidden)]
+    pub fn fingerprints(&self, domain: &str) -> impl Fn(&str) -> Hash + use<> {
         // A key of 32 bytes is never refused.
         let Ok(mut mac) = <Hmac<Sha256> as KeyInit>::new_from_slice(&self.0[..]) else {
             unreachable!("HMAC takes keys of every length")
         };
         mac.update(&(domain.len() as u64).to_be_bytes());
         mac.update(domain.as_bytes());
-        mac.update(text.as_bytes());
-        Hash(mac.finalize().into_bytes().into())
+        move |text| Hash(mac.clone().chain_update(text).finalize().into_bytes().into())
     }
 }
 

@@ -24,6 +24,8 @@ const UNSIGNED: &str = ".unsigned";
 const INVENTORY: &str = "files.json";
 /// Suffix of a list that an earlier version was rewriting.
 const NEW: &str = ".new";
+/// Deleting a file mostly waits for the disk or the file server.
+const DELETING_THREADS: usize = 8;
 
 /// The folder beside a release, or inside it.
 pub(super) struct Staging {
@@ -179,6 +181,19 @@ impl Staging {
 
     /// Deletes the staging folder without following links.
     pub(super) fn delete(&self) -> Result<(), Failure> {
+        let entries = fs::read_dir(self.path.join(SUBMISSIONS)).into_iter().flatten().flatten();
+        let is_folder = |path: &Path| path.symlink_metadata().is_ok_and(|it| it.is_dir());
+        let mut members = Vec::from_iter(entries.map(|it| it.path()).filter(|it| is_folder(it)));
+        if !is_folder(&self.path) || !is_folder(&self.path.join(SUBMISSIONS)) {
+            members.clear();
+        }
+        // Whatever fails here is tried again below, and reported there.
+        std::thread::scope(|scope| {
+            for some in members.chunks(members.len().div_ceil(DELETING_THREADS).max(64)) {
+                let delete = || some.iter().for_each(|it| drop(fs::remove_dir_all(it)));
+                drop(std::thread::Builder::new().spawn_scoped(scope, delete));
+            }
+        });
         match fs::remove_dir_all(&self.path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(self.unusable(&error)),
             _ => Ok(()),

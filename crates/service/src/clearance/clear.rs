@@ -233,13 +233,13 @@ impl ClearanceService {
     ) -> Result<Vec<Decided>, ServiceError> {
         // An amendment's end of the clearance is published first, or consumers would not see that the files changed.
         if matter.record.due_word().is_some() {
-            self.publish_status(matter.record.id).await?;
+            self.publish_status_knowing(&matter.record, &matter.about).await?;
         }
         let mut decided = Vec::new();
         for purpose in purposes.iter() {
             decided.extend(self.decide(matter, purpose).await?);
         }
-        self.publish_status(matter.record.id).await?;
+        self.publish_status_knowing(&matter.record, &matter.about).await?;
         // The decision stays due.
         if matter.is_partial { Err(ServiceError::Busy) } else { Ok(decided) }
     }

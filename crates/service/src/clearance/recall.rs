@@ -25,7 +25,7 @@ use attestry_store::{
 use uuid::Uuid;
 
 use super::ClearanceService;
-use crate::{ServiceError, boxed};
+use crate::{ServiceError, boxed, kernel::statements::StatementsAbout};
 
 /// The `recall` member that the status of a submission has to have.
 #[derive(Default)]
@@ -52,6 +52,7 @@ impl ClearanceService {
     pub(super) async fn recall_due(
         &self,
         record: &SubmissionRecord,
+        about: Option<&StatementsAbout>,
     ) -> Result<RecallDue, ServiceError> {
         if record.published.is_none() {
             return Ok(RecallDue::default());
@@ -62,7 +63,7 @@ impl ClearanceService {
             return Ok(RecallDue::default());
         }
         let found = self.kernel.ledger.legal().matters_on(submission).await?;
-        let released = self.released_now(record, &released).await?;
+        let released = self.released_now(record, &released, about).await?;
         let recall = record.lifecycle().recalls(found.holds > 0, &released);
         let published = self.status_before(submission, LeafIndex(u64::MAX)).await?;
         // The status itself differs where it stood in for a recorded one, until the format version was raised.
@@ -84,6 +85,7 @@ impl ClearanceService {
         &self,
         record: &SubmissionRecord,
         released: &[ReleasedFor],
+        known: Option<&StatementsAbout>,
     ) -> Result<Vec<Released>, ServiceError> {
         // Such work is recalled whatever its statements say, and they may be gone already.
         let is_gone = record.lifecycle().is_final();
@@ -91,10 +93,17 @@ impl ClearanceService {
         let consented = match is_all_cleared || is_gone {
             true => None,
             false => {
-                let about = self.kernel.statements_about(record.id).await?;
+                let read;
+                let about = match known {
+                    Some(about) => about,
+                    None => {
+                        read = self.kernel.statements_about(record.id).await?;
+                        &read
+                    }
+                };
                 // The case of a request for erasure asks every recipient to delete, whichever purposes were withdrawn.
                 let is_requested = about.erasure_requested > record.last_attested
-                    && (self.kernel.awaits_erasure_case(record.id, &about).await?
+                    && (self.kernel.awaits_erasure_case(record.id, about).await?
                         || self.is_quarantined_now(record.id).await?);
                 Some(if is_requested { PurposeSet::default() } else { about.consented() })
             }

@@ -8,6 +8,7 @@ use attestry_proof::payload::{
     fields::SubmissionId,
     status::{Status, SubmissionStatus},
 };
+use attestry_proof::size::LeafIndex;
 use attestry_store::ledger::{Effect, Precondition, SubmissionRecord};
 use attestry_store::sets::in_sets;
 use uuid::Uuid;
@@ -15,7 +16,7 @@ use uuid::Uuid;
 use super::ClearanceService;
 use crate::{
     ServiceError,
-    kernel::{genesis::timestamp, setback},
+    kernel::{genesis::timestamp, setback, statements::StatementsAbout},
 };
 
 /// Submissions in one question.
@@ -130,25 +131,36 @@ impl ClearanceService {
     /// # Errors
     /// A failing store or log.
     pub(crate) async fn publish_status(&self, submission: Uuid) -> Result<(), ServiceError> {
-        self.publish_until_done(submission, false).await
+        self.publish_until_done(submission, false, None).await
+    }
+
+    /// The same for a caller that has read the statements about a submission after its record.
+    pub(super) async fn publish_status_knowing(
+        &self,
+        record: &SubmissionRecord,
+        about: &StatementsAbout,
+    ) -> Result<(), ServiceError> {
+        self.publish_until_done(record.id, false, Some((record.said, about))).await
     }
 
     /// The same, but repeats a clearance that the withdrawal did not change: monitors expect a status after each one.
     pub(crate) async fn answer_withdrawal(&self, submission: Uuid) -> Result<(), ServiceError> {
-        self.publish_until_done(submission, true).await
+        self.publish_until_done(submission, true, None).await
     }
 
     async fn publish_until_done(
         &self,
         submission: Uuid,
         must_answer: bool,
+        known: Option<(LeafIndex, &StatementsAbout)>,
     ) -> Result<(), ServiceError> {
         let mut waits = 0;
         loop {
             let Some(record) = self.kernel.ledger.submission(submission).await? else {
                 return Ok(());
             };
-            match self.publish(&record, must_answer && waits <= 4).await {
+            let about = known.filter(|(said, _)| *said == record.said).map(|(_, about)| about);
+            match self.publish(&record, must_answer && waits <= 4, about).await {
                 // Somebody spoke in between: what is to be said may be another thing now.
                 Err(ServiceError::Log(LogError::Stale(_))) => {}
                 // The same was said within this second, and something else after it: a statement is
@@ -168,8 +180,9 @@ impl ClearanceService {
         &self,
         record: &SubmissionRecord,
         must_answer: bool,
+        about: Option<&StatementsAbout>,
     ) -> Result<bool, ServiceError> {
-        let due = self.recall_due(record).await?;
+        let due = self.recall_due(record, about).await?;
         let repeated = record
             .published
             .filter(|word| due.differs || must_answer && word.status == SubmissionStatus::Cleared);

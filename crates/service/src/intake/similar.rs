@@ -145,7 +145,7 @@ impl IntakeService {
         let mut bans = Vec::new();
         for (fingerprint, (_, text)) in self.file_fingerprints(&digests).await?.iter().zip(files) {
             let mut marks: Vec<i64> =
-                text.pairs_to_ban().iter().map(|pair| pair_mark(&key, *pair)).collect();
+                text.pairs_to_ban().iter().copied().map(pair_marks(&key)).collect();
             // The two parts are told apart by their lengths.
             if marks.len() > 2 * FIRST_PAIRS {
                 let first = marks.drain(..FIRST_PAIRS).collect();
@@ -199,8 +199,8 @@ impl IntakeService {
     }
 
     async fn marked_pairs(&self, file: &Example) -> Result<HashMap<i64, Pair>, ServiceError> {
-        let key = self.sketch_key().await?;
-        Ok(file.possible_pairs().into_iter().map(|pair| (pair_mark(&key, pair), pair)).collect())
+        let mark = pair_marks(&self.sketch_key().await?);
+        Ok(file.possible_pairs().into_iter().map(|pair| (mark(pair), pair)).collect())
     }
 
     /// Bans are made from the index's marks and outlive any index, so both use the key that every backup has.
@@ -236,20 +236,21 @@ fn matching_bans(
 }
 
 pub(super) fn keyed(key: &SubmissionKey, sketch: &Sketch) -> Sketch {
-    let fingerprint = |hash: u64| key.fingerprint("attestry/search-mark/v2", &hash.to_string());
-    sketch.keyed(|hash| first_bits(&fingerprint(hash).0, 47))
+    let fingerprint = key.fingerprints("attestry/search-mark/v2");
+    sketch.keyed(|hash| first_bits(&fingerprint(&hash.to_string()).0, 47))
 }
 
 /// Short sketches have marks of their own, so that the search for duplicates never meets them.
 pub(super) fn keyed_short(key: &SubmissionKey, sketch: &Sketch) -> Sketch {
-    let fingerprint =
-        |hash: u64| key.fingerprint("attestry/search-short-mark/v1", &hash.to_string());
-    sketch.keyed(|hash| first_bits(&fingerprint(hash).0, 47))
+    let fingerprint = key.fingerprints("attestry/search-short-mark/v1");
+    sketch.keyed(|hash| first_bits(&fingerprint(&hash.to_string()).0, 47))
 }
 
-fn pair_mark(key: &SubmissionKey, (first, second): Pair) -> i64 {
-    let fingerprint = key.fingerprint("attestry/banned-text/v1", &format!("{first} {second}"));
-    first_bits(&fingerprint.0, 63).cast_signed()
+fn pair_marks(key: &SubmissionKey) -> impl Fn(Pair) -> i64 + use<> {
+    let fingerprint = key.fingerprints("attestry/banned-text/v1");
+    move |(first, second)| {
+        first_bits(&fingerprint(&format!("{first} {second}")).0, 63).cast_signed()
+    }
 }
 
 fn first_bits(bytes: &[u8], bits: u32) -> u64 {

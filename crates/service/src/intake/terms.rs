@@ -18,7 +18,13 @@ pub(crate) fn short(fingerprint: Hash) -> Term {
 }
 
 pub(super) fn word_term(key: &SubmissionKey, word: &str) -> Term {
-    short(key.fingerprint("attestry/search-word/v1", word))
+    word_terms(key)(word)
+}
+
+/// [`word_term`] for many words.
+pub(super) fn word_terms(key: &SubmissionKey) -> impl Fn(&str) -> Term + use<> {
+    let fingerprint = key.fingerprints("attestry/search-word/v1");
+    move |word| short(fingerprint(word))
 }
 
 pub(super) fn pair_term(key: &SubmissionKey, pair: u64) -> Term {

@@ -16,7 +16,7 @@ use super::{
     reader::{Reader, malformed, required},
     similar::{keyed, keyed_short},
     sketch::{Sketch, TEXT_BYTES_MAX},
-    terms::{TERMS, word_term},
+    terms::{TERMS, word_terms},
     words::{each_token, initialisms, is_word},
 };
 use crate::{ServiceError, boxed};
@@ -244,7 +244,8 @@ impl IntakeService {
             }
         }
         let finish = move || {
-            text.words = words.iter().map(|word| word_term(&key, word)).collect();
+            let term = word_terms(&key);
+            text.words = words.iter().map(|word| term(word)).collect();
             (text, PhraseKey::of(&key).filter(pairs.into_iter()))
         };
         tokio::task::spawn_blocking(finish).await.map_err(|error| malformed(&error))

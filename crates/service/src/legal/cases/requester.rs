@@ -191,7 +191,11 @@ impl LegalService {
     /// Contractors who asked for the erasure that a case has just carried out, and are still known.
     async fn requesters(&self, record: &CaseRecord) -> Result<Vec<Contractor>, ServiceError> {
         let history = self.kernel.ledger.legal().case_history(record.id).await?;
-        if !matches!(history[..], [.., (CaseState::Remediating, _), (CaseState::Propagating, _)]) {
+        // This runs every second while a case waits for recipients, so the submissions are read last.
+        if !matches!(history[..], [.., (CaseState::Remediating, _), (CaseState::Propagating, _)])
+            || self.kernel.policies().takedown().is_none()
+            || !self.is_own_request(record).await?
+        {
             return Ok(Vec::new());
         }
         let mut contractors = self.contractors_in(record).await?;
