@@ -316,6 +316,13 @@ async fn a_download_ends_when_the_key_does() {
     scene.server.post(path).json(&lost).by(consumer).send().await.status(201);
     let cut: Vec<_> = Arc::clone(service).send_release(second).collect().await;
     assert!(cut.last().unwrap().is_err());
+    // A pipeline hides the failure of curl, so tar must fail too.
+    let folder = tempfile::tempdir().unwrap();
+    let received: Vec<_> = cut.into_iter().flatten().collect();
+    std::fs::write(folder.path().join("cut.tar"), received.concat()).unwrap();
+    let mut tar = std::process::Command::new("tar");
+    assert!(!tar.args(["-xf", "cut.tar"]).current_dir(&folder).output().unwrap().status.success());
+    assert!(folder.path().join("checkpoint").exists());
 }
 
 #[tokio::test]
@@ -348,6 +355,30 @@ async fn a_download_for_plain_tools_verifies_if_a_member_is_held_meanwhile() {
         report.verified && text.contains(&held.to_string()) && text.contains("suspended"),
         "{text}"
     );
+}
+
+#[tokio::test]
+async fn a_download_for_plain_tools_ends_with_the_status_of_a_member_that_was_already_sent() {
+    let scene = Scene::new().await;
+    let (server, service) = (&scene.server, &scene.server.service);
+    let admin = server.person(&["admin"], "eve@example.org").await;
+    let officer = server.person(&["legal"], "lena@example.org").await;
+    let sent = scene.cleared().await.id;
+    scene.create(&admin, "1.0", "evaluation").await.status(201);
+    let key = service.key(scene.consumer.thumbprint()).await.unwrap();
+    let download =
+        service.download_release(&key, ("pilot", "1.0"), Some(sent), SessionMethod::Token);
+    let download = download.await.unwrap().for_plain_tools();
+    server.send(&hold(server, &officer, matter_id(), hold_on(&[sent])), &officer).await.status(201);
+    let pieces: Vec<_> =
+        Arc::clone(service).send_release(download).map(Result::unwrap).collect().await;
+    let archive = pieces.concat();
+    let last = tar::Archive::new(&archive[..])
+        .entries()
+        .unwrap()
+        .map(|it| it.unwrap().path_bytes().into_owned())
+        .last();
+    assert!(last.unwrap().ends_with(b"-status.cose"));
 }
 
 async fn line_of(scene: &Scene, member: Uuid) -> String {

@@ -31,7 +31,7 @@ impl StatusTable {
         Ok(Self { table, counts: BTreeMap::new() })
     }
 
-    /// Adds a submission with its last status and that entry's position.
+    /// Adds a submission with the statement that began its last status, and that entry's position.
     ///
     /// # Errors
     /// As [`Self::new`].
@@ -74,10 +74,11 @@ impl StatusTable {
              Start with matter/response.pdf. It describes the case, lists the other files in matter/\n\
              and says what is withheld.\n\
              \n\
-             This is the compact form of the package. For each submission, it has up to three of the\n\
-             statuses that the log published: the first, the one that ended its last clearance, and the\n\
-             last. The log publishes none for some work that was never cleared. The full form has all\n\
-             statuses, and the hashes and signatures of the confidential entries. You can ask for it.\n\
+             This is the compact form of the package. For each submission, it has up to four of the\n\
+             statuses that the log published: the first, the one that ended its last clearance, the one\n\
+             that began its present status, and the last. The log publishes none for some work that was\n\
+             never cleared. The full form has all statuses, and the hashes and signatures of the\n\
+             confidential entries. You can ask for it.\n\
              \n\
              How to verify this package\n\
              \n\

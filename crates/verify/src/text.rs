@@ -112,8 +112,7 @@ impl Report {
             statuses.map_or_else(|| pack.completeness(), crate::combined::PackStatuses::summary)
         }));
         if !self.pdfs.is_empty() {
-            let note =
-                "the attached statements were checked, not the pages; compare them with --all";
+            let note = "the attached statements were checked, not the pages; compare the pages with what --all lists";
             notes.push(note.to_owned());
         }
         if self.is_status_unused {

@@ -62,7 +62,7 @@ pub(super) fn report_download(
         ));
     }
     if downloaded.intact && !downloaded.verified {
-        output.line("The release is intact, but these members must not be used. tasks.jsonl has only the others.");
+        output.line("These members must not be used, and were not checked. The others are intact, and tasks.jsonl has only those.");
     }
     if !downloaded.usable_again.is_empty() {
         output.line(format_args!(

@@ -22,8 +22,10 @@ use crate::{child::run_program, corpus::Corpus, machine::Machine, urgent};
 const SAMPLE: Duration = Duration::from_millis(100);
 /// Processor time in one sample that counts as work.
 const BUSY_SECONDS: f64 = 0.025;
-/// Longer than the pause between two rounds of a background job.
-const QUIET: Duration = Duration::from_millis(1500);
+/// These last longer than the pause between two rounds of a background job.
+const QUIET_SAMPLES: usize = 15;
+/// Most processor time in those samples of a service that only looks for work, which grows with a case in some versions.
+const IDLE_SECONDS: f64 = 0.6;
 
 #[derive(Debug, Serialize)]
 struct Step {
@@ -60,14 +62,18 @@ impl Steps<'_> {
         let service = &self.corpus.service;
         let (before, started) = (service.sql_statements().await?, Instant::now());
         let result = work.await?;
-        let (mut last_busy, mut used) = (Instant::now(), service.processor_seconds());
-        while last_busy.elapsed() < QUIET {
+        let sample = || (Instant::now(), service.processor_seconds().unwrap_or_default());
+        let mut samples = vec![sample()];
+        let last_busy = loop {
             tokio::time::sleep(SAMPLE).await;
-            let earlier = std::mem::replace(&mut used, service.processor_seconds());
-            if used.zip(earlier).is_some_and(|(now, earlier)| now - earlier >= BUSY_SECONDS) {
-                last_busy = Instant::now();
+            samples.push(sample());
+            let Some(first) = samples.len().checked_sub(QUIET_SAMPLES + 1) else { continue };
+            if samples[first + QUIET_SAMPLES].1 - samples[first].1 < IDLE_SECONDS {
+                let busy =
+                    samples[first..].windows(2).take_while(|it| it[1].1 - it[0].1 >= BUSY_SECONDS);
+                break samples[first + busy.count()].0;
             }
-        }
+        };
         let statements = service.sql_statements().await? - before;
         self.done.push(Step {
             name,

@@ -238,7 +238,7 @@ const fn requirement(need: Need) -> &'static str {
         Need::Answer => "the claimant's answer",
         Need::Concerned => "a list of the affected content",
         Need::Locked => "the affected content to be quarantined",
-        Need::Evidence => "evidence",
+        Need::Evidence => "a document attached to this step",
         Need::StatementOfReasons => "a statement of reasons",
         Need::SecondOfficer => "approval by a second legal officer",
         Need::NoHold => {

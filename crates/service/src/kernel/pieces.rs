@@ -38,7 +38,7 @@ pub(crate) fn send(
         };
         tokio::task::spawn_blocking(move || {
             let _turn = turn;
-            let pieces = Pieces { sender, runtime, sent: 0 };
+            let pieces = Pieces { sender, runtime, sent: 0, is_cut: false };
             let written = write(Sink::with_capacity(PIECE_BYTES, pieces.clone()));
             if let Err(error) = &written {
                 tracing::error!(%error, "a response was cut short");
@@ -66,6 +66,8 @@ pub(crate) struct Pieces {
     runtime: Handle,
     /// How many were written.
     pub(crate) sent: u64,
+    /// Set after a failure, so that a writer which is dropped cannot end its format as if nothing were missing.
+    pub(crate) is_cut: bool,
 }
 
 impl Pieces {
@@ -78,6 +80,9 @@ impl Pieces {
 
 impl Write for Pieces {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if self.is_cut {
+            return Err(io::ErrorKind::BrokenPipe.into());
+        }
         self.send(Ok(Bytes::copy_from_slice(bytes)))?;
         self.sent += 1;
         Ok(bytes.len())

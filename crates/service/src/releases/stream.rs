@@ -6,7 +6,7 @@
 //! Members that may not be handed over any more have the published words about them instead. A damaged one is left out.
 
 use std::{
-    collections::HashSet,
+    collections::{BTreeSet, HashSet},
     io::{self, Read, Write as _},
     sync::Arc,
 };
@@ -55,9 +55,10 @@ impl ReleasesService {
             if download.is_by_link { &self.kernel.link_streams } else { &self.kernel.streams };
         pieces::send(turns.clone(), move |sink| {
             let download = Arc::new(download);
-            let mut archive = Archive { builder: Builder::new(sink), runtime };
+            let mut archive = Archive { builder: Builder::new(sink), runtime, is_in_entry: false };
             let mut delivery = DeliveryRecord::new(&self, &download);
-            self.write_release(&download, &mut delivery, &mut archive)?;
+            self.write_release(&download, &mut delivery, &mut archive)
+                .inspect_err(|error| archive.cut(error))?;
             archive.builder.into_inner()?.flush()?;
             archive.runtime.block_on(delivery.finish());
             Ok(())
@@ -88,7 +89,7 @@ impl ReleasesService {
         let explained = self.write_words(download, archive)?;
         // After the words: whoever has this checkpoint knows that all other members are still as released.
         archive.add("checkpoint", &download.snapshot.note)?;
-        let (mut known, mut late) = (HashSet::new(), Vec::new());
+        let (mut known, mut late) = (HashSet::new(), BTreeSet::new());
         loop {
             let mut ahead = self.load_ahead(download, &page, Parts::ALL);
             for MemberRecord { member, current } in &page {
@@ -117,7 +118,7 @@ impl ReleasesService {
                 }
             }
             if !has_more {
-                return self.write_late_words(download, &late, archive);
+                return self.write_late_words(download, late, &explained, archive);
             }
             let after = page.last().map(|it| it.member.submission);
             read_at = Some(archive.wait(self.committed_size())?);
@@ -160,7 +161,7 @@ impl ReleasesService {
         if download.after.is_none() {
             let (after, page, runtime) = (None, Bytes::new(), archive.runtime.clone());
             let lines = Lines { service: self, download, after, page, runtime };
-            archive.add_list(download.release.said.count, lines)?;
+            archive.add_from(MEMBERS, download.release.said.count * LINE_BYTES as u64, lines)?;
         }
         let note = &download.snapshot.note;
         archive.add(&format!("statements/{}.checkpoint", Hash::of(note)), note)
@@ -188,15 +189,27 @@ impl ReleasesService {
         }
     }
 
-    /// The statuses of members that lost their clearance during the download, under a newer checkpoint. Our clients ask again
-    /// instead, and get everything under one checkpoint.
+    /// The statuses of members that lost their clearance during the download, under a newer checkpoint: the `late` ones that
+    /// were left out, and those that were already sent. Our clients ask again instead, and get everything under one checkpoint.
     fn write_late_words(
         &self,
         download: &Download,
-        late: &[Uuid],
+        mut late: BTreeSet<Uuid>,
+        explained: &HashSet<Uuid>,
         archive: &mut Archive,
     ) -> io::Result<()> {
-        if late.is_empty() || !download.is_for_plain_tools {
+        if !download.is_for_plain_tools {
+            return Ok(());
+        }
+        let (release, mut after) = (download.release.record.id, None);
+        while let page @ [.., last] =
+            &archive.wait(self.members_after(release, after, MEMBERS_PER_PAGE))?[..]
+        {
+            after = Some(last.member.submission);
+            let absent = page.iter().filter(|it| !it.current).map(|it| it.member.submission);
+            late.extend(absent.filter(|id| !explained.contains(id)));
+        }
+        if late.is_empty() {
             return Ok(());
         }
         archive.runtime.block_on(self.publish_statuses(late.iter().copied()));
@@ -328,9 +341,34 @@ impl ReleasesService {
 struct Archive {
     builder: Builder<pieces::Sink>,
     runtime: Handle,
+    is_in_entry: bool,
 }
 
 impl Archive {
+    /// Ends the archive so that `tar` fails too. It takes an end between two entries for a complete archive, so there the
+    /// last block announces a long name that never comes.
+    fn cut(&mut self, cause: &io::Error) {
+        let mut announcement = header(1024);
+        announcement.set_entry_type(tar::EntryType::GNULongName);
+        announcement.set_cksum();
+        let (sink, last) = (
+            self.builder.get_mut(),
+            if self.is_in_entry { &[][..] } else { announcement.as_bytes() },
+        );
+        if cause.kind() == io::ErrorKind::Other {
+            let _failed_anyway = sink.write_all(last).and_then(|()| sink.flush());
+        }
+        sink.get_mut().is_cut = true;
+    }
+
+    /// Adds an entry, whose content must have this size.
+    fn add_from(&mut self, path: &str, size: u64, content: impl Read) -> io::Result<()> {
+        self.is_in_entry = true;
+        self.builder.append_data(&mut header(size), path, Exact(content.take(size)))?;
+        self.is_in_entry = false;
+        Ok(())
+    }
+
     fn pieces_sent(&self) -> u64 {
         self.builder.get_ref().get_ref().sent
     }
@@ -340,17 +378,7 @@ impl Archive {
     }
 
     fn add(&mut self, path: &str, bytes: &[u8]) -> io::Result<()> {
-        self.builder.append_data(&mut header(bytes.len() as u64), path, bytes)
-    }
-
-    fn add_list(&mut self, count: u64, lines: Lines<'_>) -> io::Result<()> {
-        let size = count * LINE_BYTES as u64;
-        let mut lines = lines.take(size);
-        self.builder.append_data(&mut header(size), MEMBERS, &mut lines)?;
-        match lines.limit() {
-            0 => Ok(()),
-            missing => Err(io::Error::other(format!("{MEMBERS} ends {missing} bytes early"))),
-        }
+        self.add_from(path, bytes.len() as u64, bytes)
     }
 
     fn add_statements(&mut self, statements: Vec<Proven>) -> io::Result<()> {
@@ -363,12 +391,21 @@ impl Archive {
         size: u64,
         pieces: BoxStream<'static, Result<Bytes, ObjectError>>,
     ) -> io::Result<()> {
-        let content = Content { pieces, piece: Bytes::new(), runtime: &self.runtime };
-        let mut content = content.take(size);
-        self.builder.append_data(&mut header(size), path, &mut content)?;
-        match content.limit() {
-            0 => Ok(()),
-            missing => Err(io::Error::other(format!("{path} ends {missing} bytes early"))),
+        let runtime = self.runtime.clone();
+        self.add_from(path, size, Content { pieces, piece: Bytes::new(), runtime: &runtime })
+    }
+}
+
+/// Fails where content ends early, before the archive pads it.
+struct Exact<R>(io::Take<R>);
+
+impl<R: Read> Read for Exact<R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        match (self.0.read(buffer)?, self.0.limit()) {
+            (0, missing @ 1..) if !buffer.is_empty() => {
+                Err(io::Error::other(format!("an entry ends {missing} bytes early")))
+            }
+            (read, _) => Ok(read),
         }
     }
 }

@@ -163,7 +163,7 @@ impl PackStatuses {
         }
         let current = match (self.current_up_to, self.changed_since) {
             (None, _) => "whether these are the latest was not checked; use --status with a current state file".to_owned(),
-            (Some(last), 0) => format!("the state file has no other status up to entry {last}, and records no later change"),
+            (Some(last), 0) => format!("the state file has no other status up to entry {last}, and each status still applies"),
             (Some(last), count) => format!("the status of {count} has CHANGED since entry {last}; get a new pack"),
         };
         format!(

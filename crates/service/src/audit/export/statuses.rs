@@ -23,7 +23,7 @@ use crate::{ServiceError, audit::AuditService};
 struct Statuses {
     /// A CBOR sequence.
     proven: Vec<u8>,
-    /// With its position in the log.
+    /// The statement that began the last status, with its position in the log.
     last: Option<(u64, Status)>,
 }
 
@@ -58,7 +58,7 @@ impl Members<'_> {
 }
 
 impl AuditService {
-    /// The first status, the one that ended the last clearance, and the last.
+    /// The first status, the one that ended the last clearance, and the last one, both as it was first and last stated.
     async fn statuses_of(&self, id: Uuid, snapshot: &Snapshot) -> Result<Statuses, ServiceError> {
         let mut entries = self.kernel.all_entries_about(id).await?;
         entries.retain(|it| {
@@ -75,12 +75,16 @@ impl AuditService {
             }
         }
         let cleared = all.iter().rposition(|(.., it)| it.status == SubmissionStatus::Cleared);
-        let kept = [Some(0), cleared.map(|at| at + 1), all.len().checked_sub(1)];
+        let since =
+            start_of_last(&Vec::from_iter(all.iter().map(|(.., it)| (it.status, &it.purposes))));
+        let kept = [Some(0), cleared.map(|at| at + 1), Some(since), all.len().checked_sub(1)];
         let mut statuses = Statuses::default();
-        for (_, (index, statement, payload, status)) in
+        for (at, (index, statement, payload, status)) in
             all.into_iter().enumerate().filter(|(at, _)| kept.contains(&Some(*at)))
         {
-            statuses.last = Some((index.0, status));
+            if at == since {
+                statuses.last = Some((index.0, status));
+            }
             let path = self.kernel.log.inclusion(index, snapshot.head.size).await?;
             let attachments = Attachments {
                 receipts: vec![snapshot.receipt(index, &path)],
@@ -90,5 +94,23 @@ impl AuditService {
             statuses.proven.extend(attachments.encode(&statement)?);
         }
         Ok(statuses)
+    }
+}
+
+/// Where the last run of equal items begins. A status is stated again when a legal hold changes what recipients must do.
+fn start_of_last(all: &[impl PartialEq]) -> usize {
+    all.iter().rposition(|it| Some(it) != all.last()).map_or(0, |at| at + 1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_repeated_status_dates_from_its_first_statement() {
+        assert_eq!(start_of_last(&["cleared", "quarantined", "erased", "erased", "erased"]), 2);
+        assert_eq!(start_of_last(&["cleared", "quarantined", "cleared"]), 2);
+        assert_eq!(start_of_last(&["erased", "erased"]), 0);
+        assert_eq!(start_of_last(&[""; 0]), 0);
     }
 }
