@@ -273,11 +273,12 @@ async fn delete_and_confirm(
         leftovers.require_declared(&copies)?;
         staging.require_removable_marker()?;
         leftovers.warn_of_models(client, folder.release().0, &deleted, progress).await;
-        for body in leftovers.confirmations(client, &folder, &deleted, is_unsigned).await? {
-            let logged = request.signing.sign(client, body).await?;
+        let bodies = leftovers.confirmations(client, &folder, &deleted, is_unsigned).await?;
+        let note = |logged| {
             progress.emit(Event::Logged(&logged));
             purged.confirmed.push(logged);
-        }
+        };
+        request.signing.sign_all(client, bodies, note).await?;
     }
     if !purged.confirmed.is_empty() {
         staging.signed()?;

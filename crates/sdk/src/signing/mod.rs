@@ -32,10 +32,11 @@ use attestry_proof::{
     },
 };
 use serde::Serialize;
+use tempfile::TempDir;
 
 use self::{
     preview::{KeptText, Preview, catalogue, kept_texts},
-    receipts::{payload_path, register},
+    receipts::payload_path,
 };
 
 /// Receives the preview before signing. An error aborts.
@@ -112,6 +113,36 @@ impl SigningOptions {
         self.sign_payload(client, subject, &payload, &catalogue).await
     }
 
+    /// As [`Self::sign`] for each body, but all wait for one checkpoint. After a failure, `logged` still gets those before it.
+    pub(crate) async fn sign_all<B: OfficialBody>(
+        &self,
+        client: &Client,
+        bodies: Vec<B>,
+        mut logged: impl FnMut(Logged),
+    ) -> Result<(), Failure>
+    where
+        Payload: From<Official<B>>,
+    {
+        if bodies.is_empty() {
+            return Ok(());
+        }
+        let (role, catalogue) = (signing_role(client, B::KIND).await?, catalogue(client).await?);
+        let mut pending = Vec::new();
+        let sending = async {
+            for body in bodies {
+                let subject = body.subject();
+                let payload = self.draft_under(&catalogue, B::KIND.as_str(), role, body)?;
+                pending.push((self.send(client, subject, &payload, &catalogue).await?, payload));
+            }
+            Ok(())
+        };
+        let sent = sending.await;
+        for (begun, payload) in pending {
+            logged(self.prove(client, begun, &payload).await?);
+        }
+        sent
+    }
+
     /// As [`Self::sign`], for a complete payload.
     #[doc(hidden)]
     pub async fn sign_payload(
@@ -121,6 +152,17 @@ impl SigningOptions {
         payload: &Payload,
         catalogue: &ClauseCatalogue,
     ) -> Result<Logged, Failure> {
+        self.prove(client, self.send(client, subject, payload, catalogue).await?, payload).await
+    }
+
+    /// Returns the statement, and the directory that has its files unless [`Self::out`] is set.
+    async fn send(
+        &self,
+        client: &Client,
+        subject: Subject,
+        payload: &Payload,
+        catalogue: &ClauseCatalogue,
+    ) -> Result<(receipts::Sent, TempDir), Failure> {
         // Without a directory, the proofs are still verified.
         let temporary = tempfile::tempdir().map_err(|error| {
             Failure::usage(format!("cannot create a temporary directory: {error}"))
@@ -134,7 +176,17 @@ impl SigningOptions {
             approve(&preview)?;
         }
         preview.keep_texts(out)?;
-        let (registered, file) = register(client, subject, payload, out).await?;
+        Ok((receipts::send(client, subject, payload, out).await?, temporary))
+    }
+
+    async fn prove(
+        &self,
+        client: &Client,
+        (sent, temporary): (receipts::Sent, TempDir),
+        payload: &Payload,
+    ) -> Result<Logged, Failure> {
+        let (registered, file) =
+            sent.prove(client, self.out.as_deref().unwrap_or(temporary.path())).await?;
         let saved = self.out.clone().map(|out| SavedStatement {
             file,
             payload_file: payload_path(&out, payload),

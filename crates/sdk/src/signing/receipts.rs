@@ -144,6 +144,24 @@ pub async fn register(
     payload: &Payload,
     out: &Path,
 ) -> Result<(Registered, PathBuf), Failure> {
+    send(client, subject, payload, out).await?.prove(client, out).await
+}
+
+/// A statement that is logged, and whose proofs are not saved yet.
+pub(super) struct Sent {
+    registered: Registered,
+    statement: SignedStatement,
+    kind: &'static str,
+    payload_file: PathBuf,
+}
+
+/// The first half of [`register`].
+pub(super) async fn send(
+    client: &Client,
+    subject: Subject,
+    payload: &Payload,
+    out: &Path,
+) -> Result<Sent, Failure> {
     let issued_at = SystemClock.now().timestamp();
     let statement = sign(client.signer()?, client.origin(), subject, issued_at, payload)?;
     let payload_file = payload_path(out, payload);
@@ -157,12 +175,24 @@ pub async fn register(
             let _left = std::fs::remove_file(&payload_file);
         }
     })?;
-    let (index, kind) = (LeafIndex(registered.index), payload.kind().as_str());
-    let mut held = save(client, &[(index, kind, Some(&statement))], out).await?.context;
-    let file = statement_path(out, index, kind);
-    held.extend([file.clone(), payload_file]);
-    require_verified(held, client.pin()?)?;
-    Ok((registered, file))
+    Ok(Sent { registered, statement, kind: payload.kind().as_str(), payload_file })
+}
+
+impl Sent {
+    /// The second half of [`register`], which waits for a checkpoint.
+    pub(super) async fn prove(
+        self,
+        client: &Client,
+        out: &Path,
+    ) -> Result<(Registered, PathBuf), Failure> {
+        let Self { registered, statement, kind, payload_file } = self;
+        let index = LeafIndex(registered.index);
+        let mut held = save(client, &[(index, kind, Some(&statement))], out).await?.context;
+        let file = statement_path(out, index, kind);
+        held.extend([file.clone(), payload_file]);
+        require_verified(held, client.pin()?)?;
+        Ok((registered, file))
+    }
 }
 
 /// Saves a statement that was logged earlier, with its proofs. Its payload is not public, and is not fetched.

@@ -24,8 +24,8 @@ use crate::{ServiceError, boxed};
 const FILES_MAX: u64 = 32;
 /// Most bytes of one member's files that are decrypted ahead.
 const BYTES_MAX: u64 = 128 << 10;
-/// The set that is being sent, and the next.
-const SETS_IN_MEMORY: usize = 2;
+/// The set that is being sent, and two more, so that one is decrypted while the other waits for the database.
+const SETS_IN_MEMORY: usize = 3;
 
 /// The parts of a member to load.
 #[derive(Clone, Copy)]
