@@ -347,7 +347,7 @@ async fn a_download_for_plain_tools_verifies_if_a_member_is_held_meanwhile() {
         std::fs::rename(release.join(parts).join(kept.to_string()), release.join(list)).unwrap();
         std::fs::remove_dir(release.join(parts)).unwrap();
     }
-    std::fs::write(&trust, server.get("/trust").send().await.status(200).body).unwrap();
+    std::fs::write(&trust, format!("log {}\nquorum none\n", service.log().verifier_key())).unwrap();
     let report =
         attestry_verify::run(&attestry_verify::Arguments::of(vec![release], trust)).unwrap();
     let text = report.to_text(false);
@@ -373,12 +373,13 @@ async fn a_download_for_plain_tools_ends_with_the_status_of_a_member_that_was_al
     let pieces: Vec<_> =
         Arc::clone(service).send_release(download).map(Result::unwrap).collect().await;
     let archive = pieces.concat();
-    let last = tar::Archive::new(&archive[..])
+    let mut archive = tar::Archive::new(&archive[..]);
+    let names: Vec<_> = archive
         .entries()
         .unwrap()
-        .map(|it| it.unwrap().path_bytes().into_owned())
-        .last();
-    assert!(last.unwrap().ends_with(b"-status.cose"));
+        .map(|it| it.unwrap().path().unwrap().display().to_string())
+        .collect();
+    assert!(names.last().unwrap().ends_with("-status.cose"), "{names:?}");
 }
 
 async fn line_of(scene: &Scene, member: Uuid) -> String {

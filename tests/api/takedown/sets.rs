@@ -486,8 +486,18 @@ async fn only_a_pack_for_legal_has_a_held_draft_whose_erasure_is_ordered() {
 async fn a_hold_that_comes_during_the_search_for_copies_stops_the_erasure() {
     for _ in 0..5 {
         let office = Office::on(crate::api::clock::start().await).await;
+        // Storing the marks of its text is the last write before that point.
+        let text = String::from_iter((0..600).map(|number| {
+            format!(
+                "word{} ",
+                char::from_u32(0x61 + number % 26)
+                    .unwrap()
+                    .to_string()
+                    .repeat(1 + number as usize / 26)
+            )
+        }));
         let (work, scene @ Scene { server, .. }) =
-            (cleared(&office, new_id(), &[b'm'; 5000]).await, &office.scene);
+            (cleared(&office, new_id(), text.as_bytes()).await, &office.scene);
         let case = scene.objected_to(&lines(&[work.id])).await;
         let safeguards = || server.service.log().journal().safeguards().unwrap().len();
         let (before, mut erasing) = (safeguards(), Box::pin(server.service.follow_cases()));

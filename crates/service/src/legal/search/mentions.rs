@@ -122,7 +122,7 @@ fn names_in(mut run: &[&str]) -> Vec<String> {
         // A form can have several words, as in `GmbH & Co KG`.
         while let Some(more) = [1, 2]
             .into_iter()
-            .find(|more| is_named(end + more) && (*more == 1 || CONNECTORS.contains(&run[end])))
+            .find(|more| is_named(end + more) && CONNECTORS.contains(&run[end]) == (*more == 2))
         {
             end += more;
         }
