@@ -351,10 +351,7 @@ async fn a_download_for_plain_tools_verifies_if_a_member_is_held_meanwhile() {
     let report =
         attestry_verify::run(&attestry_verify::Arguments::of(vec![release], trust)).unwrap();
     let text = report.to_text(false);
-    assert!(
-        report.verified && text.contains(&held.to_string()) && text.contains("suspended"),
-        "{text}"
-    );
+    assert!(report.verified && text.contains("1 read, 1 no longer cleared and left out"), "{text}");
 }
 
 #[tokio::test]

@@ -191,7 +191,11 @@ impl ReleasesService {
     }
 
     pub(super) async fn publish_statuses(&self, members: impl Iterator<Item = Uuid>) {
-        let publish = async |id| left_for_later(id, self.clearance.publish_status(id).await);
+        let publish = async |id| {
+            // A legal hold stops delivery at once, but changes the status only through a decision.
+            left_for_later(id, Box::pin(self.clearance.decide_due(id)).await);
+            left_for_later(id, self.clearance.publish_status(id).await);
+        };
         in_sets(Vec::from_iter(members.map(publish))).await;
     }
 
