@@ -1,7 +1,8 @@
-//! Runs a short SQLite read on the caller's thread.
+//! Runs SQLite reads without sqlx's thread for each connection.
 //!
-//! sqlx hands each statement to a connection's thread and back, which costs several times as much as a lookup by key. A read
-//! that turns out to be long, or that fails for any reason, is abandoned here and left to sqlx.
+//! sqlx hands each statement to that thread and back, which costs several times as much as a lookup by key. A single read
+//! therefore runs on the caller's thread; if it turns out to be long, or fails for any reason, it is abandoned here and left to
+//! sqlx. The reads of a [set](super::sets) run together on a blocking thread.
 
 use std::{
     path::{Path, PathBuf},
@@ -17,6 +18,7 @@ use rusqlite::{
     types::{ToSqlOutput, Value as Cell, ValueRef},
 };
 use sqlx::Error;
+use tokio::sync::Semaphore;
 
 use super::{
     Columns, Row, Value, dialect,
@@ -29,6 +31,8 @@ const INSTRUCTIONS_PER_TICK: i32 = 100;
 const TICKS_MAX: u32 = 30;
 const BYTES_MAX: usize = 256 << 10;
 const CONNECTIONS_MAX: usize = 4;
+/// Sets that read at the same time. Each may open a connection beyond [`CONNECTIONS_MAX`].
+const SETS_MAX: u32 = 3;
 const STATEMENTS_KEPT: usize = 256;
 
 /// Read-only connections to one database, opened when they are needed.
@@ -36,6 +40,7 @@ const STATEMENTS_KEPT: usize = 256;
 pub(crate) struct DirectReads {
     path: PathBuf,
     state: Mutex<State>,
+    sets: Arc<Semaphore>,
 }
 
 #[derive(Debug, Default)]
@@ -53,32 +58,63 @@ struct Reader {
 
 impl DirectReads {
     pub(crate) fn of(path: &Path) -> Arc<Self> {
-        Arc::new(Self { path: path.to_owned(), state: Mutex::default() })
+        Arc::new(Self {
+            path: path.to_owned(),
+            state: Mutex::default(),
+            sets: Arc::new(Semaphore::new(SETS_MAX as usize)),
+        })
     }
 
     /// The rows of a read, or `None` if it has to run on a connection's thread.
     pub(super) fn read(&self, statement: &Statement, wanted: Wanted) -> Option<Vec<Row>> {
-        let reader = self.take()?;
-        let rows = reader.read(statement, wanted);
-        let mut state = self.state();
-        if !state.is_closed {
-            state.idle.push(reader);
-        }
-        rows
+        let reader = self.take(CONNECTIONS_MAX)?;
+        let rows = reader.read(std::slice::from_ref(statement), wanted, (TICKS_MAX, BYTES_MAX));
+        self.put_back(reader);
+        rows?.pop()
     }
 
-    pub(super) fn close(&self) {
+    /// The rows of each of these reads, which all have the same SQL. It is prepared once, and runs in one transaction.
+    pub(super) async fn read_all(
+        self: &Arc<Self>,
+        statements: Vec<Statement>,
+        wanted: Wanted,
+    ) -> Result<Vec<Vec<Row>>, Error> {
+        let turn = Arc::clone(&self.sets).acquire_owned().await.or(Err(Error::PoolClosed))?;
+        let this = Arc::clone(self);
+        let read = tokio::task::spawn_blocking(move || {
+            let _turn = turn;
+            let reader = this.take(usize::MAX).ok_or(Error::PoolClosed)?;
+            let rows = reader.read_together(&statements, wanted);
+            this.put_back(reader);
+            rows.ok_or_else(|| Error::Protocol("the reads of a set failed".to_owned()))
+        });
+        read.await.or(Err(Error::WorkerCrashed))?
+    }
+
+    /// Waits for the sets that are reading, so that the writer is the last to close.
+    pub(super) async fn close(&self) {
         *self.state() = State { is_closed: true, ..State::default() };
+        drop(self.sets.acquire_many(SETS_MAX).await);
     }
 
-    fn take(&self) -> Option<Reader> {
+    fn take(&self, open_max: usize) -> Option<Reader> {
         let mut state = self.state();
-        if state.idle.is_empty() && !state.is_closed && state.open < CONNECTIONS_MAX {
+        if state.idle.is_empty() && !state.is_closed && state.open < open_max {
             let reader = Reader::open(&self.path).ok()?;
             state.open += 1;
             return Some(reader);
         }
         state.idle.pop()
+    }
+
+    fn put_back(&self, reader: Reader) {
+        let mut state = self.state();
+        // One that is still in a transaction would never see a later commit.
+        if reader.connection.is_autocommit() && !state.is_closed {
+            state.idle.push(reader);
+        } else {
+            state.open = state.open.saturating_sub(1);
+        }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -100,52 +136,78 @@ impl Reader {
         Ok(Self { connection, ticks_left })
     }
 
-    fn read(&self, statement: &Statement, wanted: Wanted) -> Option<Vec<Row>> {
+    fn read_together(&self, statements: &[Statement], wanted: Wanted) -> Option<Vec<Vec<Row>>> {
+        self.ticks_left.store(u32::MAX, Ordering::Relaxed);
+        let _transaction = self.connection.unchecked_transaction().ok()?;
+        self.read(statements, wanted, (u32::MAX, usize::MAX))
+    }
+
+    /// Runs statements with the same SQL, within a budget of ticks and of bytes.
+    fn read(
+        &self,
+        statements: &[Statement],
+        wanted: Wanted,
+        (ticks, mut room): (u32, usize),
+    ) -> Option<Vec<Vec<Row>>> {
         // Preparing may load the schema, which must not be interrupted.
         self.ticks_left.store(u32::MAX, Ordering::Relaxed);
-        let sql = dialect::for_sqlite(statement.sql.clone());
+        let sql = dialect::for_sqlite(statements.first()?.sql.clone());
         let mut prepared = self.connection.prepare_cached(sql.as_str()).ok()?;
-        self.ticks_left.store(TICKS_MAX, Ordering::Relaxed);
-        for (at, value) in statement.values.iter().enumerate().take(prepared.parameter_count()) {
-            let value = match value {
-                Value::Integer(integer) => integer.map(ValueRef::Integer),
-                Value::Text(text) => text.as_ref().map(|it| ValueRef::Text(it.as_bytes())),
-                Value::Bytes(bytes) => bytes.as_deref().map(ValueRef::Blob),
-            };
-            let value = ToSqlOutput::Borrowed(value.unwrap_or(ValueRef::Null));
-            prepared.raw_bind_parameter(at + 1, value).ok()?;
-        }
-        let (mut rows, mut room, mut names) = (Vec::new(), BYTES_MAX, None);
-        let mut found = prepared.raw_query();
-        while let Some(row) = found.next().ok()? {
-            let names: &Arc<[String]> = names.get_or_insert_with(|| {
-                row.as_ref().column_names().into_iter().map(str::to_owned).collect()
-            });
-            let mut cells = Vec::with_capacity(names.len());
-            for column in 0..names.len() {
-                cells.push(match row.get_ref(column).ok()? {
-                    ValueRef::Null => Cell::Null,
-                    ValueRef::Integer(integer) => Cell::Integer(integer),
-                    ValueRef::Real(_) => return None,
-                    ValueRef::Text(text) => {
-                        room = room.checked_sub(text.len())?;
-                        Cell::Text(str::from_utf8(text).ok()?.to_owned())
-                    }
-                    ValueRef::Blob(bytes) => {
-                        room = room.checked_sub(bytes.len())?;
-                        Cell::Blob(bytes.to_vec())
-                    }
+        self.ticks_left.store(ticks, Ordering::Relaxed);
+        let (mut results, mut names) = (Vec::with_capacity(statements.len()), None);
+        for statement in statements {
+            bind(&mut prepared, &statement.values)?;
+            let (mut found, mut rows) = (prepared.raw_query(), Vec::new());
+            while let Some(row) = found.next().ok()? {
+                let names: &Arc<[String]> = names.get_or_insert_with(|| {
+                    row.as_ref().column_names().into_iter().map(str::to_owned).collect()
                 });
+                let cells = cells_of(row, names.len(), &mut room)?;
+                rows.push(Row(Arc::new(DirectRow { names: Arc::clone(names), cells })));
+                if wanted == Wanted::FirstRow {
+                    break;
+                }
             }
-            rows.push(Row(Arc::new(DirectRow { names: Arc::clone(names), cells })));
-            if wanted == Wanted::FirstRow {
-                break;
-            }
+            results.push(rows);
         }
         metrics::counter!("attestry_sql_statements_total").increment(1);
-        tracing::debug!(target: "sqlx::direct", statement = sql.as_str(), rows = rows.len());
-        Some(rows)
+        tracing::debug!(target: "sqlx::direct", statement = sql.as_str(), times = results.len());
+        Some(results)
     }
+}
+
+fn bind(prepared: &mut rusqlite::Statement<'_>, values: &[Value]) -> Option<()> {
+    for (at, value) in values.iter().enumerate().take(prepared.parameter_count()) {
+        let value = match value {
+            Value::Integer(integer) => integer.map(ValueRef::Integer),
+            Value::Text(text) => text.as_ref().map(|it| ValueRef::Text(it.as_bytes())),
+            Value::Bytes(bytes) => bytes.as_deref().map(ValueRef::Blob),
+        };
+        let value = ToSqlOutput::Borrowed(value.unwrap_or(ValueRef::Null));
+        prepared.raw_bind_parameter(at + 1, value).ok()?;
+    }
+    Some(())
+}
+
+/// Copies a row, and takes its bytes from `room`.
+fn cells_of(row: &rusqlite::Row<'_>, columns: usize, room: &mut usize) -> Option<Vec<Cell>> {
+    let mut cells = Vec::with_capacity(columns);
+    for column in 0..columns {
+        cells.push(match row.get_ref(column).ok()? {
+            ValueRef::Null => Cell::Null,
+            ValueRef::Integer(integer) => Cell::Integer(integer),
+            ValueRef::Real(_) => return None,
+            ValueRef::Text(text) => {
+                *room = room.checked_sub(text.len())?;
+                Cell::Text(str::from_utf8(text).ok()?.to_owned())
+            }
+            ValueRef::Blob(bytes) => {
+                *room = room.checked_sub(bytes.len())?;
+                Cell::Blob(bytes.to_vec())
+            }
+        });
+    }
+    Some(cells)
 }
 
 /// As in sqlx, NULL reads as an empty value of any type, and text also as bytes.
@@ -246,7 +308,7 @@ mod tests {
             assert!(!is_read(sql) && is_read("SELECT n FROM t"), "{sql}");
         }
         crate::sqlite::pool::settle(&writer).await.unwrap();
-        direct.close();
+        direct.close().await;
         assert!(!is_read("SELECT n FROM t"));
         writer.close().await;
         assert!(!directory.path().join("any.db-wal").exists());

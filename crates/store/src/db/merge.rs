@@ -1,14 +1,12 @@
 //! Runs one query for many lists of parameters, as one statement.
 //!
-//! The parameters that differ become a table, `set_members`. PostgreSQL joins the query to it laterally. SQLite has no such join,
-//! so there the query is a correlated subquery, which packs each member's rows into one value.
+//! On PostgreSQL, the parameters that differ become a table, `set_members`, to which the query is joined laterally. SQLite has
+//! no round trips to save, so there the query is [prepared once](super::direct) and runs for each list.
 
-use std::{ops::Range, sync::Arc};
-
-use sqlx::{AssertSqlSafe, Column as _, Error, Executor as _, SqlSafeStr as _, Statement as _};
+use sqlx::{AssertSqlSafe, Error, SqlSafeStr as _};
 
 use super::{
-    Columns, Pool, Row, Value, dialect,
+    Pool, Row, Value, dialect,
     query::{Outcome, Statement, Wanted},
     sets::SET_SIZE,
 };
@@ -17,12 +15,12 @@ use super::{
 const PARAMETERS_MAX: usize = 64;
 
 /// Whether a statement is a read that is worth merging, or a plain write.
-pub(super) fn is_mergeable(statement: &Statement, wanted: Wanted) -> bool {
+pub(super) fn is_mergeable(pool: &Pool, statement: &Statement, wanted: Wanted) -> bool {
     let sql = statement.sql.as_str().trim_start();
     if wanted == Wanted::Count {
         return ["INSERT", "UPDATE", "DELETE"].iter().any(|verb| sql.starts_with(verb));
     }
-    is_short_read(statement, wanted)
+    is_short_read(statement, wanted) && !matches!(pool, Pool::Sqlite(_, _, None))
 }
 
 /// Whether a statement is a read with few parameters.
@@ -78,48 +76,29 @@ pub(super) async fn fetch(
             },
         ));
     }
-    let results = match <[Statement; 1]>::try_from(distinct) {
-        Ok([only]) => vec![only.alone(pool, wanted).await?.rows],
-        Err(distinct) => fetch_distinct(pool, &distinct, wanted).await?,
+    let results = match (<[Statement; 1]>::try_from(distinct), pool) {
+        (Ok([only]), _) => vec![only.alone(pool, wanted).await?.rows],
+        (Err(distinct), Pool::Sqlite(_, _, Some(direct))) => {
+            direct.read_all(distinct, wanted).await?
+        }
+        (Err(distinct), _) => fetch_joined(pool, &distinct, wanted).await?,
     };
     Ok(places.into_iter().map(|place| results[place].clone()).collect())
 }
 
-async fn fetch_distinct(
+async fn fetch_joined(
     pool: &Pool,
     statements: &[Statement],
     wanted: Wanted,
 ) -> Result<Vec<Vec<Row>>, Error> {
     let Merged { table, query, values } = Merged::new(statements, wanted);
-    let statement =
-        |sql: String| Statement { sql: AssertSqlSafe(sql).into_sql_str(), values, is_cached: true };
-    let mut results = vec![Vec::new(); statements.len()];
-    let Some(sqlite) = pool.sqlite() else {
-        let sql = format!(
-            "{table} SELECT set_rows.*, set_member FROM set_members, LATERAL ({query}) AS set_rows WHERE set_member < ?"
-        );
-        for row in statement(sql).alone(pool, Wanted::AllRows).await?.rows {
-            results[usize::from(row.try_get::<u8, _>("set_member")?)].push(row);
-        }
-        return Ok(results);
-    };
-    let mut connection = sqlite.acquire().await?;
-    let prepared = connection.prepare(statements[0].sql.clone()).await?;
-    let names: Arc<[String]> = prepared.columns().iter().map(|it| it.name().to_owned()).collect();
-    let list = |item: fn(usize) -> String| Vec::from_iter((0..names.len()).map(item)).join(", ");
-    let columns = list(|at| format!("c{at}"));
-    let packed = list(|at| format!("typeof(c{at}), octet_length(c{at}), ':', c{at}"));
     let sql = format!(
-        "{table} SELECT set_member, (WITH set_rows ({columns}) AS ({query})
-         SELECT CAST(group_concat(concat({packed}), '') AS BLOB) FROM set_rows) FROM set_members WHERE set_member < ?"
+        "{table} SELECT set_rows.*, set_member FROM set_members, LATERAL ({query}) AS set_rows WHERE set_member < ?"
     );
-    for row in
-        statement(sql).on(&mut super::Connection::Sqlite(connection), Wanted::AllRows).await?.rows
-    {
-        let packed: Option<&[u8]> = row.try_get(1)?;
-        let rows = unpack(packed.unwrap_or_default().into(), &names);
-        results[usize::from(row.try_get::<u8, _>(0)?)] =
-            rows.ok_or_else(|| Error::Decode("malformed packed rows".into()))?;
+    let joined = Statement { sql: AssertSqlSafe(sql).into_sql_str(), values, is_cached: true };
+    let mut results = vec![Vec::new(); statements.len()];
+    for row in joined.alone(pool, Wanted::AllRows).await?.rows {
+        results[usize::from(row.try_get::<u8, _>("set_member")?)].push(row);
     }
     Ok(results)
 }
@@ -155,7 +134,7 @@ impl Merged {
             values.extend(first.values.get(at).cloned());
             "?".to_owned()
         });
-        // A limit makes both engines run a subquery as it is written, in its own order.
+        // A limit makes PostgreSQL run a subquery as it is written, in its own order.
         if wanted != Wanted::Nothing
             && !query.rsplit(')').next().is_some_and(|end| end.contains("LIMIT"))
         {
@@ -165,84 +144,5 @@ impl Merged {
         }
         values.push(Value::Integer(Some(statements.len() as i64)));
         Self { table, query, values }
-    }
-}
-
-/// A row that SQLite packed. Each column is its type's name, its length, a colon and its bytes.
-struct PackedRow {
-    names: Arc<[String]>,
-    bytes: Arc<[u8]>,
-    /// The first letter of each column's type, and where its value is.
-    columns: Vec<(u8, Range<usize>)>,
-}
-
-fn unpack(bytes: Arc<[u8]>, names: &Arc<[String]>) -> Option<Vec<Row>> {
-    let (mut rows, mut at) = (Vec::new(), 0);
-    while at < bytes.len() {
-        let mut columns = Vec::with_capacity(names.len());
-        for _ in 0..names.len() {
-            let head = bytes.get(at..)?.split(|it| *it == b':').next()?;
-            let length = head
-                .iter()
-                .filter(|it| it.is_ascii_digit())
-                .fold(0, |sum, it| sum * 10 + usize::from(it - b'0'));
-            let start = at + head.len() + 1;
-            at = start + length;
-            columns.push((*head.first()?, start..at));
-        }
-        rows.push(Row(Arc::new(PackedRow {
-            names: Arc::clone(names),
-            bytes: Arc::clone(&bytes),
-            columns,
-        })));
-    }
-    (at == bytes.len()).then_some(rows)
-}
-
-impl PackedRow {
-    fn column(&self, index: usize) -> Result<&(u8, Range<usize>), Error> {
-        self.columns
-            .get(index)
-            .ok_or(Error::ColumnIndexOutOfBounds { index, len: self.columns.len() })
-    }
-
-    /// As in the driver, NULL reads as an empty value of any type.
-    fn value(&self, index: usize, types: &[u8]) -> Result<&[u8], Error> {
-        match self.column(index)? {
-            (found, range) if *found == b'n' || types.contains(found) => {
-                Ok(&self.bytes[range.clone()])
-            }
-            _ => Err(Error::Decode(format!("column {index} has another type").into())),
-        }
-    }
-}
-
-impl Columns for PackedRow {
-    fn position(&self, name: &str) -> Result<usize, Error> {
-        self.names
-            .iter()
-            .rposition(|it| it == name)
-            .ok_or_else(|| Error::ColumnNotFound(name.to_owned()))
-    }
-
-    fn is_null(&self, column: usize) -> Result<bool, Error> {
-        Ok(self.column(column)?.0 == b'n')
-    }
-
-    fn integer(&self, column: usize) -> Result<i64, Error> {
-        match self.value(column, b"i")? {
-            [] => Ok(0),
-            digits => {
-                str::from_utf8(digits).map_err(Error::decode)?.parse::<i64>().map_err(Error::decode)
-            }
-        }
-    }
-
-    fn text(&self, column: usize) -> Result<&str, Error> {
-        str::from_utf8(self.value(column, b"t")?).map_err(Error::decode)
-    }
-
-    fn bytes(&self, column: usize) -> Result<&[u8], Error> {
-        self.value(column, b"bt")
     }
 }

@@ -131,7 +131,9 @@ impl Pool {
     pub(crate) async fn close(&self) {
         match self {
             Self::Sqlite(pool, _, direct) => {
-                direct.iter().for_each(|it| it.close());
+                if let Some(direct) = direct {
+                    direct.close().await;
+                }
                 pool.close().await;
                 crate::sqlite::checkpoint::finished().await;
             }

@@ -170,7 +170,7 @@ impl Statement {
         };
         Box::pin(async move {
             if let Some(member) = Member::current()
-                && merge::is_mergeable(&self, wanted)
+                && merge::is_mergeable(pool, &self, wanted)
                 && let Some(outcome) = member.run(pool, self.clone(), wanted).await
             {
                 return outcome;

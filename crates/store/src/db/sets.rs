@@ -226,7 +226,7 @@ impl Group {
                     let _cancelled = reply.send(outcome);
                 }
             }
-            Err(Error::Database(_)) => {
+            Err(Error::Database(_) | Error::Protocol(_)) => {
                 metrics::counter!("attestry_sql_merges_failed_total").increment(1)
             }
             Err(_) => {}
@@ -236,23 +236,28 @@ impl Group {
 
 #[cfg(test)]
 mod tests {
-    use sqlx::sqlite::SqlitePoolOptions;
+    use tempfile::TempDir;
 
     use super::*;
-    use crate::db::{self, Row};
+    use crate::{
+        db::{self, DirectReads, Row},
+        sqlite::pool::{PoolRole, open},
+    };
 
-    async fn pool() -> Pool {
-        let pool =
-            SqlitePoolOptions::new().max_connections(1).connect("sqlite::memory:").await.unwrap();
+    async fn pool(directory: &TempDir) -> Pool {
+        let path = directory.path().join("any.db");
+        let pool = open(&path, PoolRole::Writer).await.unwrap();
         let rows = "CREATE TABLE t (k INTEGER, n INTEGER, s TEXT, b BLOB);
             INSERT INTO t VALUES (1, -5, 'a' || char(0) || 'é:', x'00ff3a'), (1, 7, '', x''), (1, 2, NULL, NULL), (2, 9, 'i1:', x'80')";
         sqlx::raw_sql(rows).execute(&pool).await.unwrap();
-        Pool::from(pool)
+        Pool::Sqlite(pool, None, Some(DirectReads::of(&path)))
     }
 
     #[tokio::test]
     async fn merged_reads_return_what_single_reads_do() {
-        let pool = pool().await;
+        let directory = tempfile::tempdir().unwrap();
+        let pool = pool(&directory).await;
+        let driver = Pool::from(pool.sqlite().unwrap().clone());
         let values = |rows: &[Row]| -> Vec<(i64, Option<String>, Option<Vec<u8>>)> {
             rows.iter()
                 .map(|it| {
@@ -274,7 +279,7 @@ mod tests {
                 for (statement, merged) in statements.into_iter().zip(merged) {
                     assert_eq!(
                         values(&merged),
-                        values(&statement.alone(&pool, wanted).await.unwrap().rows),
+                        values(&statement.alone(&driver, wanted).await.unwrap().rows),
                         "{sql}"
                     );
                 }
@@ -283,8 +288,25 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn a_set_sees_the_last_commit_also_after_a_failure() {
+        let directory = tempfile::tempdir().unwrap();
+        let pool = &pool(&directory).await;
+        let read = |key: i64| {
+            db::query_scalar::<i64>("SELECT count(*) FROM t WHERE k = abs(?)")
+                .bind(key)
+                .fetch_one(pool)
+        };
+        for added in 0..3 {
+            assert_eq!(try_in_sets([1, 3].map(read)).await.unwrap(), [3, added]);
+            assert!(try_in_sets([1, i64::MIN].map(read)).await.is_err());
+            db::query("INSERT INTO t (k) VALUES (3)").execute(pool).await.unwrap();
+        }
+    }
+
+    #[tokio::test]
     async fn each_write_of_a_set_happens_once_and_reports_its_own_outcome() {
-        let pool = &pool().await;
+        let directory = tempfile::tempdir().unwrap();
+        let pool = &pool(&directory).await;
         for failing in [-1, 2] {
             let write = |key: i64| async move {
                 let sql = "UPDATE t SET n = n + abs(?) WHERE k = ?";
@@ -300,7 +322,8 @@ mod tests {
 
     #[tokio::test]
     async fn merged_updates_change_what_single_ones_do() {
-        let pool = &pool().await;
+        let directory = tempfile::tempdir().unwrap();
+        let pool = &pool(&directory).await;
         let update = |(key, old): (i64, i64)| {
             let sql = "UPDATE t SET n = ? WHERE k = ? AND n = ? AND (SELECT count(*) FROM t WHERE k = 1) = ?";
             db::query(sql).bind(old * 10).bind(key).bind(old).bind(3).update(pool)
@@ -312,7 +335,8 @@ mod tests {
 
     #[tokio::test]
     async fn an_error_or_a_lock_affects_only_its_member() {
-        let (pool, lock) = (&pool().await, &tokio::sync::Mutex::new(()));
+        let directory = tempfile::tempdir().unwrap();
+        let (pool, lock) = (&pool(&directory).await, &tokio::sync::Mutex::new(()));
         let read = |number: i64| async move {
             let _held = if number % 50 == 0 { Some(lock.lock().await) } else { None };
             regroup().await;
