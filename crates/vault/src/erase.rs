@@ -111,8 +111,8 @@ impl Vault {
         if self.live_key(subject).await?.is_none() {
             return Ok(HashMap::new());
         }
-        let ((rows, wrappers), mut sizes) = (self.object_keys(subject).await?, HashMap::new());
-        for file in rows.iter().filter_map(|row| wrappers.open(row).ok()?.0.file) {
+        let mut sizes = HashMap::new();
+        for file in self.described_files(subject).await? {
             sizes.entry(file.sha256).and_modify(|it| *it = None).or_insert(Some(file.size));
         }
         Ok(sizes.into_iter().filter_map(|(file, size)| Some((file, size?))).collect())

@@ -11,6 +11,8 @@
 #![forbid(unsafe_code)]
 
 mod audit;
+#[cfg(target_os = "linux")]
+mod cached_reads;
 mod columns;
 mod convert;
 mod envelope;

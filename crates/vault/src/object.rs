@@ -125,7 +125,10 @@ pub fn local_objects(dir: &FilePath) -> Result<Arc<dyn ObjectStore>, object_stor
     std::fs::create_dir_all(dir)
         .map_err(|error| object_store::Error::Generic { store: "vault", source: error.into() })?;
     let files = LocalFileSystem::new_with_prefix(dir)?.with_fsync(true);
-    Ok(Arc::new(object_store::limit::LimitStore::new(files, LOCAL_CALLS_MAX)))
+    let files = object_store::limit::LimitStore::new(files, LOCAL_CALLS_MAX);
+    #[cfg(target_os = "linux")]
+    let files = super::cached_reads::CachedReads::new(files, dir);
+    Ok(Arc::new(files))
 }
 
 /// Those of these objects of which the store has no part. Nothing is written.

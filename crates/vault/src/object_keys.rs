@@ -19,7 +19,7 @@ use uuid::Uuid;
 use super::{
     KeysError, Vault, VaultError,
     envelope::EnvelopeError,
-    keys::{ObjectKey, SubmissionKey},
+    keys::{FileFacts, ObjectKey, SubmissionKey},
     submissions::KeyId,
 };
 
@@ -92,6 +92,29 @@ impl Vault {
             match self.newer_wrappers(subject, &wrappers).await? {
                 Some(newer) => wrappers = newer,
                 None => return Ok((rows, wrappers)),
+            }
+        }
+    }
+
+    /// What a submission's intact object keys record about their files.
+    pub(super) async fn described_files(
+        &self,
+        subject: Uuid,
+    ) -> Result<Vec<FileFacts>, VaultError> {
+        let mut wrappers = self.wrappers(subject).await?;
+        loop {
+            let rows = self.keyring().object_keys_of(subject).await?;
+            let keys =
+                Vec::from_iter(rows.iter().filter_map(|row| Some(wrappers.open(row).ok()?.0)));
+            // If all open, the files key is the current one. If there are none, it may just have been destroyed.
+            let newer = if keys.len() == rows.len() && !rows.is_empty() {
+                None
+            } else {
+                self.newer_wrappers(subject, &wrappers).await?
+            };
+            match newer {
+                Some(newer) => wrappers = newer,
+                None => return Ok(keys.iter().filter_map(|key| key.file).collect()),
             }
         }
     }

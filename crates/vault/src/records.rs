@@ -75,15 +75,14 @@ impl Vault {
         if !names.is_empty()
             && let Some(key) = self.live_key(subject).await?
         {
-            let (rows, wrappers) = match self.object_keys(subject).await {
+            let described = match self.described_files(subject).await {
                 // An erasure has destroyed the key since it was looked up.
                 Err(VaultError::Keys(crate::KeysError::Destroyed { .. })) => {
                     return Ok(names.to_vec());
                 }
                 found => found?,
             };
-            let described = rows.iter().filter_map(|row| wrappers.open(row).ok()?.0.file);
-            digests.extend(described.map(|it| (record_name(&key, &it.sha256), it.sha256)));
+            digests.extend(described.iter().map(|it| (record_name(&key, &it.sha256), it.sha256)));
         }
         Ok(names.iter().map(|name| *digests.get(name).unwrap_or(name)).collect())
     }
