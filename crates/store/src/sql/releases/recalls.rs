@@ -58,8 +58,9 @@ const VERSIONS_RELEASED: &str = "SELECT releases.purpose, releases.leaf_index, r
      FROM release_members CROSS JOIN releases ON releases.id = release AND releases.leaf_index IS NOT NULL
      WHERE submission = ?";
 
+/// The concatenation keeps PostgreSQL from using `entries_status`, in which it would pass every other submission's statuses.
 const STATUS_BEFORE: &str = "SELECT leaf_index FROM entries INDEXED BY entries_by_subject
-     WHERE subject = ? AND leaf_index < ? AND content_type = 'application/vnd.attestry.status+json'
+     WHERE subject = ? AND leaf_index < ? AND content_type || '' = 'application/vnd.attestry.status+json'
      ORDER BY leaf_index DESC LIMIT 1";
 
 const UNNOTIFIED: &str = "SELECT leaf_index, subject, EXISTS (SELECT 1 FROM release_members WHERE submission = subject)
