@@ -57,22 +57,19 @@ pub(super) fn generate(
     let has = |name: &str| directory.join(name).symlink_metadata().is_ok();
     // A directory that earlier tools wrote stays readable for them.
     let is_plain = !format.supports(Feature::LoaderFiles) && has(README) && !has(FILE_LIST);
-    let mut card = Card::default();
     let mut statements = names(&directory.join(STATEMENTS))?;
     statements.sort_unstable();
-    for name in &statements {
-        let path = directory.join(STATEMENTS).join(name);
-        card.add_statement(&read_whole(&path, MAX_STATEMENT_BYTES).unwrap_or_default());
-    }
-    let mut stated: HashMap<Uuid, StatedFacts> = HashMap::new();
-    for statement in Statements::open(&directory.join(ATTESTATIONS))? {
-        let statement = statement?;
-        card.add_statement(&statement);
-        if let Some((submission, facts)) = StatedFacts::facts_in(&statement) {
-            stated.entry(submission).or_default().add(&facts);
-        }
-    }
-    let set = EvaluationSet::open(directory);
+    let (card, stated, set) = std::thread::scope(|scope| {
+        let read = || card_of(directory, &statements);
+        let card = std::thread::Builder::new().spawn_scoped(scope, read);
+        let (stated, set) = (facts_in(directory), EvaluationSet::open(directory));
+        let card = match card {
+            Ok(thread) => thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
+            Err(_) => read(),
+        };
+        (card, stated, set)
+    });
+    let (mut card, mut stated) = (card?, stated?);
     let purpose = card.release.as_ref().map(|release| release.purpose);
     card.unavailable = purpose.map(|purpose| set.unavailable(purpose)).unwrap_or_default();
     let partial_sums = out.join(format!("{SUMS}.part"));
@@ -159,6 +156,30 @@ pub(super) fn generate(
         fs::write(directory.join(GIT_ATTRIBUTES), GIT_ATTRIBUTES_TEXT)?;
     }
     Ok(card)
+}
+
+/// What the statements and the attestations tell the data card.
+fn card_of(directory: &Path, statements: &[String]) -> io::Result<Card> {
+    let mut card = Card::default();
+    for name in statements {
+        let path = directory.join(STATEMENTS).join(name);
+        card.add_statement(&read_whole(&path, MAX_STATEMENT_BYTES).unwrap_or_default());
+    }
+    for statement in Statements::open(&directory.join(ATTESTATIONS))? {
+        card.add_statement(&statement?);
+    }
+    Ok(card)
+}
+
+/// The facts in each member's attestations.
+fn facts_in(directory: &Path) -> io::Result<HashMap<Uuid, StatedFacts>> {
+    let mut stated: HashMap<Uuid, StatedFacts> = HashMap::new();
+    for statement in Statements::open(&directory.join(ATTESTATIONS))? {
+        if let Some((submission, facts)) = StatedFacts::facts_in(&statement?) {
+            stated.entry(submission).or_default().add(&facts);
+        }
+    }
+    Ok(stated)
 }
 
 /// The lines of `files.jsonl` for one member.

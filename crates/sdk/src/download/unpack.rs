@@ -2,9 +2,9 @@
 //! member is complete once its line is in `openings.jsonl`.
 
 use std::{
-    collections::{BTreeSet, HashSet, VecDeque},
+    collections::{BTreeSet, HashMap, HashSet, VecDeque, hash_map::Entry},
     fs::{self, File, OpenOptions},
-    io::{self, Read, Write as _},
+    io::{self, Read, Seek as _, Write as _},
     path::{Path, PathBuf},
     sync::{
         Arc,
@@ -94,6 +94,10 @@ pub(super) struct Unpacker {
     /// The partial file to append to.
     part: Option<PartialFile>,
     unsynced: Unsynced,
+    /// The lists that are being appended to, by path.
+    lists: HashMap<PathBuf, File>,
+    /// [`PARTIAL_OPENINGS`], which each new member overwrites. It is ignored while its member is listed.
+    partial_openings: Option<File>,
 }
 
 impl Unpacker {
@@ -111,11 +115,21 @@ impl Unpacker {
             due: VecDeque::new(),
             part: None,
             unsynced: Unsynced::default(),
+            lists: HashMap::new(),
+            partial_openings: None,
         }
     }
 
     /// Unpacks the archive. Returns the reinstated members that are not on disk.
     pub(super) fn unpack(mut self, archive: impl Read) -> io::Result<BTreeSet<Uuid>> {
+        let absent = self.unpack_entries(archive)?;
+        if self.partial_openings.take().is_some() {
+            remove_all(&self.directory.join(PARTIAL_OPENINGS))?;
+        }
+        Ok(absent)
+    }
+
+    fn unpack_entries(&mut self, archive: impl Read) -> io::Result<BTreeSet<Uuid>> {
         let (mut brought, mut has_checkpoint) = (HashSet::new(), false);
         let mut archive = tar::Archive::new(archive);
         for entry in archive.entries()? {
@@ -224,11 +238,15 @@ impl Unpacker {
         let mode = match self.wanted.begun.take_if(|begun| begun.submission <= submission) {
             Some(begun) if begun.line == line => {
                 self.resume_member(begun)?;
+                self.note_partial(&line)?;
                 Mode::Create
             }
             begun => {
                 // A partial member that was passed over is no longer cleared.
-                begun.map_or(Ok(()), |begun| discard(&self.directory, &begun.line))?;
+                if let Some(begun) = begun {
+                    self.partial_openings = None;
+                    discard(&self.directory, &begun.line)?;
+                }
                 if self.recalled.contains(&submission) {
                     Mode::Skip
                 } else if self.is_again(submission)
@@ -236,13 +254,29 @@ impl Unpacker {
                 {
                     Mode::Repair
                 } else {
-                    fs::write(self.directory.join(PARTIAL_OPENINGS), &line)?;
+                    self.note_partial(&line)?;
                     Mode::Create
                 }
             }
         };
         self.member = Some(Arriving { submission, line, mode });
         Ok(())
+    }
+
+    /// Records the member whose files are about to be written.
+    fn note_partial(&mut self, line: &[u8]) -> io::Result<()> {
+        let file = match &mut self.partial_openings {
+            Some(file) => file,
+            none => {
+                // Not truncated, because it may name the member that is being resumed.
+                let mut options = OpenOptions::new();
+                options.write(true).create(true).truncate(false);
+                none.insert(options.open(self.directory.join(PARTIAL_OPENINGS))?)
+            }
+        };
+        file.rewind()?;
+        file.write_all(line)?;
+        file.set_len(line.len() as u64)
     }
 
     fn is_again(&self, submission: Uuid) -> bool {
@@ -277,17 +311,19 @@ impl Unpacker {
         };
         for (name, bytes) in [(ATTESTATIONS, attestations), (OPENINGS, line)] {
             let path = folder.join(name);
-            OpenOptions::new().create(true).append(true).open(&path)?.write_all(&bytes)?;
+            let list = match self.lists.entry(path.clone()) {
+                Entry::Occupied(open) => open.into_mut(),
+                Entry::Vacant(new) => {
+                    new.insert(OpenOptions::new().create(true).append(true).open(&path)?)
+                }
+            };
+            list.write_all(&bytes)?;
             self.unsynced.add(path, bytes.len() as u64);
         }
         if self.unsynced.is_full() {
             self.unsynced.sync(&self.directory)?;
         }
-        if mode == Mode::Create {
-            remove_all(&self.directory.join(PARTIAL_OPENINGS))
-        } else {
-            Ok(())
-        }
+        Ok(())
     }
 
     fn write_file(&mut self, content: &mut impl Read) -> io::Result<()> {

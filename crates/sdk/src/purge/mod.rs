@@ -182,21 +182,27 @@ async fn delete_and_confirm(
     progress.check()?;
     let links = Vec::from_iter(plan.recalled.iter().filter_map(|it| folder.link_of(it.submission)));
     plan.recalled.retain(|it| folder.link_of(it.submission).is_none());
+    let deleted = ids(&plan.recalled);
+    let write_documents = || {
+        // Without documents, loaders find no task at all, which is better than a recalled one.
+        if is_lost
+            || is_overstated
+            || publish::write_for(client.format_version(), &writer, &deleted).is_err()
+        {
+            publish::remove(&writer).map_err(unusable)?;
+        }
+        Ok::<_, Failure>(())
+    };
     let (mut removed, mut staged) = (Vec::new(), Vec::new());
     if has_changes {
         writer.begin().map_err(unusable)?;
         save_statuses(&writer, &statuses).map_err(unusable)?;
-        removed =
-            stage_recalled(&writer, &folder, &staging, lists, &ids(&plan.recalled), progress)?;
-        // Without documents, loaders find no task at all, which is better than a recalled one.
-        if is_lost
-            || is_overstated
-            || publish::write_for(client.format_version(), &writer, &ids(&plan.recalled)).is_err()
-        {
-            publish::remove(&writer).map_err(unusable)?;
-        }
+        removed = stage_recalled(&writer, &folder, &staging, lists, &deleted, progress)?;
         staged = staging.files();
-        strays::separate(&writer, &staging, &staged).map_err(unusable)?;
+        if let Err(error) = strays::separate(&writer, &staging, &staged) {
+            write_documents()?;
+            return Err(unusable(error).into());
+        }
     }
     if is_overstated && !is_lost {
         progress.warn(&Warning::TasksRemoved);
@@ -204,18 +210,19 @@ async fn delete_and_confirm(
     if !removed.is_empty() {
         warn_of_copies(&folder, &staging, progress);
     }
-    let mut stray_copies = Vec::new();
-    if !plan.recalled.is_empty() {
-        // This comes first, because the staging folder has the only hashes of the recalled files.
+    let stray_copies = staging.delete_during(|| {
+        if has_changes {
+            write_documents()?;
+        }
+        if deleted.is_empty() {
+            return Ok(Vec::new());
+        }
         let preserved = plan.suspended.iter().chain(&plan.held).map(|it| it.submission).collect();
-        stray_copies =
-            strays::find_copies(&writer, &ids(&plan.recalled), &preserved, &staged, staging.path())
-                .map_err(unusable)?;
-    }
-    staging.delete()?;
+        strays::find_copies(&writer, &deleted, &preserved, &staged, staging.path())
+            .map_err(unusable)
+    })?;
     writer.leave_as_found().map_err(unusable)?;
-    let run_files =
-        runs::purge(&request.runs, &recalls(&folder, &known, &ids(&plan.recalled)), progress)?;
+    let run_files = runs::purge(&request.runs, &recalls(&folder, &known, &deleted), progress)?;
     // Only the state file explains why a member is gone whose recall was lost.
     let status = request.state.as_deref().filter(|_| known.lost_statuses().next().is_some());
     let intact = !is_lost && verify_remainder(client, &writer, status, progress)?;
@@ -251,7 +258,6 @@ async fn delete_and_confirm(
         ))
         .into());
     }
-    let deleted = ids(&purged.recalled);
     let is_unsigned = !purged.removed.is_empty() || staging.is_unsigned();
     // Without its journal, the service has no record of a lost release, and can take no confirmation.
     let is_confirmable =

@@ -179,8 +179,12 @@ impl Staging {
         entries.filter(|entry| is_link(entry) && !is_litter(entry.file_name())).count()
     }
 
-    /// Deletes the staging folder without following links.
-    pub(super) fn delete(&self) -> Result<(), Failure> {
+    /// Deletes the staging folder without following links. The members' files go while `meanwhile` runs, because that mostly
+    /// waits for the disk. Their hashes stay unless it succeeds.
+    pub(super) fn delete_during<T>(
+        &self,
+        meanwhile: impl FnOnce() -> Result<T, Failure>,
+    ) -> Result<T, Failure> {
         let entries = fs::read_dir(self.path.join(SUBMISSIONS)).into_iter().flatten().flatten();
         let is_folder = |path: &Path| path.symlink_metadata().is_ok_and(|it| it.is_dir());
         let mut members = Vec::from_iter(entries.map(|it| it.path()).filter(|it| is_folder(it)));
@@ -188,15 +192,16 @@ impl Staging {
             members.clear();
         }
         // Whatever fails here is tried again below, and reported there.
-        std::thread::scope(|scope| {
+        let result = std::thread::scope(|scope| {
             for some in members.chunks(members.len().div_ceil(DELETING_THREADS).max(64)) {
                 let delete = || some.iter().for_each(|it| drop(fs::remove_dir_all(it)));
                 drop(std::thread::Builder::new().spawn_scoped(scope, delete));
             }
-        });
+            meanwhile()
+        })?;
         match fs::remove_dir_all(&self.path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(self.unusable(&error)),
-            _ => Ok(()),
+            _ => Ok(result),
         }
     }
 
