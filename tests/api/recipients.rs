@@ -70,7 +70,7 @@ impl Taken {
         told
     }
 
-    async fn removals(&self, by: &Member) -> Value {
+    pub async fn removals(&self, by: &Member) -> Value {
         self.server().get("/api/v1/removals").by(by).send().await.status(200).json()
     }
 

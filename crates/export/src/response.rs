@@ -43,6 +43,8 @@ pub struct Contact {
     pub details: String,
     pub submissions: Vec<Uuid>,
     pub period: Option<(Timestamp, Timestamp)>,
+    /// Whether the period ends with the start of a download whose end is not on record.
+    pub is_open_ended: bool,
     pub deletion: &'static str,
 }
 
@@ -290,6 +292,7 @@ impl Response {
         let rows = exposure.iter().map(|it| {
             let when = match it.period {
                 None => "Not on record".to_owned(),
+                Some((first, _)) if it.is_open_ended => format!("From {}", utc(first)),
                 Some((first, last)) if first == last => utc(first),
                 Some((first, last)) => format!("{} to {}", utc(first), utc(last)),
             };
@@ -341,6 +344,7 @@ impl Response {
                 .period
                 .map(|(first, last)| (first.to_string(), last.to_string()))
                 .unwrap_or_default();
+            let last = if contact.is_open_ended { String::new() } else { last };
             for id in &contact.submissions {
                 table.write_record(
                     [

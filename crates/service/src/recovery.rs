@@ -109,6 +109,9 @@ impl Service {
             if has_new_keys { Feature::NewKeys.since() } else { Feature::Succession.since() };
         recovered.raised_format = Box::pin(self.kernel.raise_format(needed)).await?.map(|_| needed);
         end_unlogged_access(&self.kernel.ledger, self.kernel.now()).await?;
+        if loses_entries(succession) {
+            self.kernel.ledger.scope().forget_incomplete_deliveries(self.kernel.now()).await?;
+        }
         self.legal.complete_erasure_journal().await?;
         let mut doubtful =
             Doubtful { everything: !succession.journal_complete, ..Doubtful::default() };

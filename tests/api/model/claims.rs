@@ -1,8 +1,13 @@
 //! Seeded histories of claims. Each file has a marker of its own, and the oracle records where those bytes really went.
 //! After each step, every document about every claim has to tell that story, and no other.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
+use attestry_proof::payload::access::SessionMethod;
+use futures_util::StreamExt as _;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
@@ -186,7 +191,31 @@ impl History {
         let other = &self.labs[lab ^ 1].key;
         Call::new(&self.server, reqwest::Method::HEAD, &path).by(other).send().await.status(200);
         let answer = self.server.get(&path).by(&self.labs[lab].key).send().await;
-        let (files, mut got) = (files_of(&answer.status(200).body), BTreeSet::new());
+        self.receive(lab, release, &answer.status(200).body);
+    }
+
+    /// Places or releases a legal hold after a download is logged, and before anything is sent.
+    async fn hold_during_download(&mut self, submission: usize) -> Option<()> {
+        let it = &self.submissions[submission];
+        let (id, program, was_held) = (it.id, it.program, it.hold.is_some());
+        let release = self.releases.iter().rposition(|(of, _)| *of == program)?;
+        let lab = self.labs.iter().rposition(|it| it.program == program)?;
+        let service = Arc::clone(&self.server.service);
+        let key = service.key(self.labs[lab].key.thumbprint()).await.unwrap();
+        let name = (PROGRAMS[program], &*release.to_string());
+        let download = service.download_release(&key, name, None, SessionMethod::Token).await;
+        self.hold_or_release(submission, "hold").await;
+        let pieces = service.send_release(download.unwrap().for_plain_tools());
+        let archive = pieces.map(Result::unwrap).collect::<Vec<_>>().await.concat();
+        let is_sent = files_of(&archive).contains_key(&format!("openings/{id}"));
+        assert!(was_held || !is_sent, "submission {submission} was sent under a hold");
+        self.receive(lab, release, &archive);
+        Some(())
+    }
+
+    fn receive(&mut self, lab: usize, release: usize, archive: &[u8]) {
+        let program = self.releases[release].0;
+        let (files, mut got) = (files_of(archive), BTreeSet::new());
         for (at, it) in self.submissions.iter().enumerate() {
             let id = it.id.to_string();
             if files.iter().any(|(name, bytes)| name.contains(&id) && has(bytes, &marker(it.file)))
@@ -370,6 +399,7 @@ impl History {
                 let claim = self.dice.pick(&self.claims, is_pending)?;
                 self.advance(claim, luck == 0).await;
             }
+            12 if luck == 2 => self.hold_during_download(stored?).await?,
             12 => self.hold_or_release(stored?, ["hold", "preservation"][luck % 2]).await,
             _ => {
                 let claimed = self
@@ -511,6 +541,15 @@ impl History {
             self.seen.extend(is_elsewhere.then_some("a copy in another program"));
             self.check_packs(claim).await;
         }
+        for lab in &self.labs {
+            let requests = self.server.get("/api/v1/removals").by(&lab.key).send().await;
+            let received =
+                Vec::from_iter(lab.received.iter().map(|at| json!(self.submissions[*at].id)));
+            for request in requests.status(200).json().as_array().unwrap() {
+                let asked = request["submissions"].as_array().unwrap();
+                assert!(asked.iter().all(|id| received.contains(id)), "never sent: {request}");
+            }
+        }
     }
 }
 
@@ -545,6 +584,8 @@ async fn every_document_says_where_the_claimed_bytes_went() {
         history.train((lab, file)).await;
         history.purge((lab, file)).await;
         history.hold_or_release(file, "preservation").await;
+        history.hold_during_download(file).await.unwrap();
+        history.hold_or_release(file, "hold").await;
     }
     for (file, by_operations) in [(0, true), (1, false)] {
         history.submit(0, file).await;

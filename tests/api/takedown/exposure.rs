@@ -19,7 +19,7 @@ const RELEASES: &str = "/api/v1/programs/pilot/releases";
 const BEFORE_DELETION: &str = "2026-02-03";
 const AFTER_DELETION: &str = "2026-02-05";
 
-async fn rows(scene: &Scene, case: Uuid, activity: &str) -> Vec<Value> {
+pub(super) async fn rows(scene: &Scene, case: Uuid, activity: &str) -> Vec<Value> {
     let call = scene.server.get(format!("/api/v1/cases/{case}/exposure")).by(&scene.first);
     let rows = call.send().await.status(200).json();
     rows.as_array().unwrap().iter().filter(|it| it["activity"] == activity).cloned().collect()

@@ -9,6 +9,7 @@ mod counter;
 mod custodians;
 mod custody;
 pub mod damage;
+mod deliveries;
 pub mod destruction;
 mod erasure;
 mod exposure;

@@ -27,7 +27,7 @@ async fn reply(scene: &Scene, case: Uuid) -> Value {
     call.send().await.status(200).json()
 }
 
-async fn package(scene: &Scene, case: Uuid) -> Answer {
+pub(super) async fn package(scene: &Scene, case: Uuid) -> Answer {
     let request = json!({ "of": { "case": case }, "reader": "claimant" });
     scene.server.post("/api/v1/packs?purpose=case").json(&request).by(&scene.first).send().await
 }

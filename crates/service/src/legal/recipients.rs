@@ -279,9 +279,8 @@ impl LegalService {
     ) -> Result<Vec<Removal>, ServiceError> {
         let mut removals = Vec::with_capacity(records.len());
         for record in records {
-            let (case, release) = (record.case, record.release.id);
             let mut submissions =
-                self.kernel.ledger.recipients().concerned_in(case, release, NAMED_MAX).await?;
+                self.kernel.ledger.overview().requested(&record, NAMED_MAX).await?;
             // Nobody is asked to delete what is under a legal hold, until it is released.
             let (destroyer, open) = (
                 self.kernel.destroyer(),

@@ -95,7 +95,8 @@ impl<'a> DeliveryRecord<'a> {
         self.page = next;
         added.extend(&self.recorded);
         let (release, download) = (self.release, self.download);
-        let page = DeliveryPage { release, download, withdrawn, added, is_last };
+        let at = self.service.kernel.now();
+        let page = DeliveryPage { release, download, withdrawn, added, is_last, at };
         Ok(self.service.kernel.ledger.scope().record_delivery(&page).await?)
     }
 }

@@ -30,6 +30,14 @@ pub(crate) struct LoggedDownload {
     delivery: Option<Delivery>,
 }
 
+impl LoggedDownload {
+    /// When it began and ended, in Unix seconds. Both are its start if its end is not on record.
+    pub(crate) fn period(&self) -> (i64, i64) {
+        let began = self.at.unix_seconds();
+        (began, self.delivery.as_ref().and_then(|it| it.ended_at).unwrap_or(began).max(began))
+    }
+}
+
 /// Any other entry about a release.
 pub(crate) struct Report {
     pub index: LeafIndex,
@@ -165,14 +173,12 @@ impl ReleasesService {
             .await?;
         // After the entries, so that each download's record is at least as new as the log.
         let mut deliveries = self.kernel.ledger.scope().deliveries(release.id).await?;
-        let precedes_loss =
-            |index| self.kernel.last_loss().is_some_and(|restored| index < restored);
         let mut history = ReleaseHistory {
             purpose: release.purpose,
             downloads: Vec::new(),
             reports: Vec::new(),
             deletions: HashMap::new(),
-            has_gaps: precedes_loss(release.index),
+            has_gaps: self.kernel.last_loss().is_some_and(|restored| release.index < restored),
         };
         let mut labs = HashMap::new();
         for (index, by, payload, bytes) in entries {
@@ -202,7 +208,6 @@ impl ReleasesService {
             match &payload {
                 Payload::Access(access) if previewed(access.body()).is_none() => {
                     let delivery = deliveries.remove(&index);
-                    let delivery = delivery.filter(|it| it.is_complete || !precedes_loss(index));
                     let at = access.body().accessed_at;
                     history.downloads.push(LoggedDownload { index, by, lab, at, delivery });
                     continue;

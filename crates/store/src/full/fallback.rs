@@ -296,6 +296,7 @@ impl Duplicates for Fallback {
         flagged_for(Uuid) -> Vec<FlaggedFile>;
         decide_again(Uuid) -> ();
         ban_texts(&'a [TextBan]) -> ();
+        has_text_bans() -> bool;
         banned_marks(&'a [i64]) -> Vec<BannedMark>;
     }
 
@@ -374,6 +375,7 @@ impl Scope for Fallback {
         spare((Uuid, Hash), Uuid, &'a [Uuid]) -> ();
         ids_like(Uuid) -> Vec<Uuid>;
         record_delivery(&'a scope::DeliveryPage) -> ();
+        forget_incomplete_deliveries(i64) -> ();
         deliveries(Uuid) -> std::collections::BTreeMap<LeafIndex, scope::Delivery>;
         referrals() -> Vec<scope::Referral>;
         set_unanswered(Uuid, bool) -> ();
@@ -527,6 +529,10 @@ impl Overview for Fallback {
         request: &'a RecipientRecord,
         limit: u32,
     ) -> Answer<'a, Vec<Uuid>> {
+        self.requested(request, limit)
+    }
+
+    fn requested<'a>(&'a self, request: &'a RecipientRecord, limit: u32) -> Answer<'a, Vec<Uuid>> {
         self.0.recipients().concerned_in(request.case, request.release.id, limit)
     }
 }

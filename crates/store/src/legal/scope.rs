@@ -42,6 +42,8 @@ pub type MemberRange = (Uuid, Uuid);
 pub struct Delivery {
     /// Whether the service sent all of it.
     pub is_complete: bool,
+    /// When it had, in Unix seconds.
+    pub ended_at: Option<i64>,
     /// In ascending order.
     pub ranges: Vec<MemberRange>,
 }
@@ -68,6 +70,8 @@ pub struct DeliveryPage {
     pub added: Vec<MemberRange>,
     /// Whether the download is complete.
     pub is_last: bool,
+    /// The time of the change, in Unix seconds.
+    pub at: i64,
 }
 
 /// A submission with a copy of content that a third party claims in another program.
@@ -126,8 +130,12 @@ pub trait Scope: Send + Sync {
         releases: &'a [Uuid],
     ) -> Answer<'a, ()>;
 
-    /// Changes the record of a download.
+    /// Changes the record of a download, and the deletion requests that were made while it ran.
     fn record_delivery<'a>(&'a self, page: &'a DeliveryPage) -> Answer<'a, ()>;
+
+    /// Deletes the records of incomplete downloads, after a restore that may have lost part of them. Those downloads then count
+    /// for every member.
+    fn forget_incomplete_deliveries(&self, at: i64) -> Answer<'_, ()>;
 
     /// The recorded downloads of a release, by the positions of their access records.
     fn deliveries(&self, release: Uuid) -> Answer<'_, BTreeMap<LeafIndex, Delivery>>;

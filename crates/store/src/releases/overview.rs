@@ -47,6 +47,13 @@ pub trait Overview: Send + Sync {
         limit: u32,
     ) -> BoxFuture<'_, Result<Vec<Delivery>, StoreError>>;
 
+    /// The submissions of a deletion request, in ascending order: those that its recipient may have been sent.
+    fn requested<'a>(
+        &'a self,
+        request: &'a RecipientRecord,
+        limit: u32,
+    ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>>;
+
     /// The submissions of a deletion request that its recipient has not confirmed since it was made, in ascending order.
     fn unconfirmed<'a>(
         &'a self,

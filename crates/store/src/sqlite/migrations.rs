@@ -72,6 +72,7 @@ pub(crate) fn ledger() -> Migrator {
         "0052_file_deletions",
         "0053_matters",
         "0054_approval_setting",
+        "0055_delivery_end",
     )
 }
 

@@ -2,12 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use attestry_api::legal::matters::{Activity, Deletion, DocumentRole, ExposureRow};
+use attestry_api::legal::matters::{Activity, Basis, Deletion, DocumentRole, ExposureRow};
 use attestry_export::{
     erasure::{Certificate, Findings},
     response::{Audience, Contact, CoverLetter, DIRECTORY, Event, Item, Response},
 };
-use attestry_policy::takedown::{Field, Rules};
+use attestry_lifecycle::Status;
+use attestry_policy::{
+    takedown::{Field, Rules},
+    words::State,
+};
 use attestry_proof::{
     hash::Hash,
     payload::{
@@ -213,6 +217,7 @@ fn contact(
         basis: row.basis.words().1,
         details: row.details(),
         period: period.transpose()?,
+        is_open_ended: (row.activity, row.basis) == (Activity::Received, Basis::Possible),
         deletion,
         submissions: row.submissions,
     })
@@ -502,10 +507,14 @@ impl LegalService {
                     }
                 }
             };
-            let status = match self.kernel.facts_of(&record).await?.status().as_str() {
-                "erasing" => "erasure ordered",
-                "held" if !Material::Holds.is_shown_to(reader) => "not cleared",
-                status => status,
+            let status = match self.kernel.facts_of(&record).await?.status() {
+                Status::Erasing => "erasure ordered",
+                // The public status has one word for these. Any other would tell the claimant which are under a legal hold.
+                Status::Held
+                | Status::Is(
+                    State::Received | State::Attested | State::Reviewed | State::SentBack,
+                ) if !Material::Holds.is_shown_to(reader) => "not cleared",
+                status => status.as_str(),
             };
             let description = matter.file.item(record.id).caption();
             rows.push(Item {

@@ -7,6 +7,7 @@ use super::SqlLedgerAudit;
 use crate::{
     audit::{RawAcceptance, RawAgreement, RawConsumer, RawMember, RawRelease, ReleasesAudit, Rows},
     db::{self, Columns, FromRow},
+    sql::legal::deliveries::may_have_sent,
 };
 
 db::from_sqlite_row!(RawRelease, RawConsumer, RawAgreement, RawAcceptance);
@@ -92,7 +93,8 @@ impl ReleasesAudit for SqlLedgerAudit {
     }
 
     fn recipients_apart(&self, limit: u32) -> Rows<'_, (Vec<u8>, String)> {
-        const SQL: &str = "SELECT case_id, 'a recipient never downloaded the release'
+        let was_sent = may_have_sent("taken", "member.submission");
+        let sql = format!("SELECT case_id, 'a recipient never downloaded the release'
              FROM case_recipients AS row WHERE NOT EXISTS (SELECT 1 FROM release_downloads AS taken
                  WHERE taken.release = row.release AND taken.recipient = row.recipient)
              UNION SELECT case_id, 'a confirmation is not in the log'
@@ -106,14 +108,30 @@ impl ReleasesAudit for SqlLedgerAudit {
                      AND spared.submission = member.submission AND spared.release = member.release)
              CROSS JOIN release_downloads AS taken ON taken.release = member.release
                  AND (taken.leaf_index < coalesce(locked_index, 9223372036854775807) OR taken.leaf_index < from_index)
-             WHERE state = 'propagating' AND NOT EXISTS (SELECT 1 FROM case_recipients AS row
+             WHERE state = 'propagating' AND {was_sent} AND NOT EXISTS (SELECT 1 FROM case_recipients AS row
                  WHERE row.case_id = cases.id AND row.release = taken.release AND row.recipient = taken.recipient)
-             LIMIT ?";
-        const NONE_SPARED: &str = "WITH spared_releases AS
-             (SELECT case_id, release, release AS submission FROM case_recipients WHERE false) ";
+             LIMIT ?");
+        // Empty stand-ins for the tables that the ledger of an earlier release lacks.
+        const LATER_TABLES: [(&str, &str); 3] = [
+            ("spared_releases", "case_id, release, release AS submission"),
+            ("deliveries", "release, asked_index AS download"),
+            (
+                "delivered_members",
+                "release, asked_index AS download, release AS first_member, release AS last_member",
+            ),
+        ];
         async move {
-            let prefix = if self.has_table("spared_releases").await? { "" } else { NONE_SPARED };
-            let query = db::query_as(sqlx::AssertSqlSafe(format!("{prefix}{SQL}"))).bind(limit);
+            let mut missing = Vec::new();
+            for (table, columns) in LATER_TABLES {
+                if !self.has_table(table).await? {
+                    missing.push(format!(
+                        "{table} AS (SELECT {columns} FROM case_recipients WHERE false)"
+                    ));
+                }
+            }
+            let sql =
+                if missing.is_empty() { sql } else { format!("WITH {} {sql}", missing.join(", ")) };
+            let query = db::query_as(sqlx::AssertSqlSafe(sql)).bind(limit);
             Ok(query.fetch_all(&self.pool).await?)
         }
         .boxed()

@@ -134,6 +134,11 @@ transaction.commit().await?; }
 Ok(()) }.boxed()
     }
 
+    fn has_text_bans(&self) -> Answer<'_, bool> {
+        let query = db::query_scalar("SELECT EXISTS (SELECT 1 FROM banned_marks)");
+        async move { Ok(query.fetch_one(&self.readers).await?) }.boxed()
+    }
+
     fn banned_marks<'a>(&'a self, marks: &'a [i64]) -> Answer<'a, Vec<BannedMark>> {
         async move {
             // The marks are one parameter, so that the lookups of a set can be merged.

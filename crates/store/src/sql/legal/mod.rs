@@ -2,7 +2,7 @@
 
 pub(super) mod coverage;
 pub(super) mod custodians;
-mod deliveries;
+pub(super) mod deliveries;
 mod duplicates;
 pub(super) mod effects;
 mod erasures;

@@ -94,6 +94,10 @@ impl Scope for SqlLedger {
         super::deliveries::record(self, page).boxed()
     }
 
+    fn forget_incomplete_deliveries(&self, at: i64) -> Answer<'_, ()> {
+        super::deliveries::forget_incomplete(self, at).boxed()
+    }
+
     fn deliveries(&self, release: Uuid) -> Answer<'_, BTreeMap<LeafIndex, Delivery>> {
         super::deliveries::of_release(self, release).boxed()
     }

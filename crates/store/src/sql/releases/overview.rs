@@ -12,20 +12,45 @@ use crate::{
     releases::overview::{Delivery, Overview, ReleaseCandidate},
     sql::{
         ledger::SqlLedger,
+        legal::deliveries::may_have_received,
         read::{corrupt, index_of, number},
     },
 };
 
-const UNCONFIRMED: &str = "SELECT case_spans.submission FROM case_spans
-     CROSS JOIN release_members ON release_members.release = ?2 AND release_members.submission = case_spans.submission
-     WHERE case_spans.case_id = ?1 AND until_index IS NULL
-        AND NOT EXISTS (SELECT 1 FROM spared_releases AS spared WHERE spared.case_id = ?1
-            AND spared.submission = case_spans.submission AND spared.release = ?2) AND NOT EXISTS (
-         SELECT 1 FROM release_purges AS purge
-         WHERE purge.release = ?2 AND purge.recipient = ?3 AND purge.submission = case_spans.submission
-             AND purge.leaf_index > (SELECT asked_index FROM case_recipients AS asked
-                 WHERE asked.case_id = ?1 AND asked.release = ?2 AND asked.recipient = ?3))
-     ORDER BY case_spans.submission LIMIT ?4";
+/// A case's (?1) members of a release (?2) that a recipient (?3) may have been sent, with a further condition.
+fn requested(and: &str) -> String {
+    let was_received = may_have_received("?2", "?3", "case_spans.submission");
+    format!(
+        "SELECT case_spans.submission FROM case_spans
+         CROSS JOIN release_members ON release_members.release = ?2 AND release_members.submission = case_spans.submission
+         WHERE case_spans.case_id = ?1 AND until_index IS NULL
+             AND NOT EXISTS (SELECT 1 FROM spared_releases AS spared WHERE spared.case_id = ?1
+                 AND spared.submission = case_spans.submission AND spared.release = ?2)
+             {and} AND {was_received}
+         ORDER BY case_spans.submission LIMIT ?4"
+    )
+}
+
+const UNCONFIRMED: &str = "AND NOT EXISTS (SELECT 1 FROM release_purges AS purge
+     WHERE purge.release = ?2 AND purge.recipient = ?3 AND purge.submission = case_spans.submission
+         AND purge.leaf_index > (SELECT asked_index FROM case_recipients AS asked
+             WHERE asked.case_id = ?1 AND asked.release = ?2 AND asked.recipient = ?3))";
+
+impl SqlLedger {
+    async fn submissions_of_request(
+        &self,
+        request: &RecipientRecord,
+        and: &str,
+        limit: u32,
+    ) -> Result<Vec<Uuid>, StoreError> {
+        let query = db::query(sqlx::AssertSqlSafe(requested(and)))
+            .bind(request.case.as_bytes().to_vec())
+            .bind(request.release.id.as_bytes().to_vec())
+            .bind(request.recipient.0.0.to_vec())
+            .bind(limit);
+        query.fetch_all(&self.readers).await?.iter().map(submission_of).collect()
+    }
+}
 
 fn submission_of(row: &Row) -> Result<Uuid, StoreError> {
     Uuid::from_slice(row.try_get(0)?).map_err(|_| corrupt("submission", 0))
@@ -83,14 +108,14 @@ impl Overview for SqlLedger {
         request: &'a RecipientRecord,
         limit: u32,
     ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>> {
-        async move {
-            let query = db::query(UNCONFIRMED)
-                .bind(request.case.as_bytes().to_vec())
-                .bind(request.release.id.as_bytes().to_vec())
-                .bind(request.recipient.0.0.to_vec())
-                .bind(limit);
-            query.fetch_all(&self.readers).await?.iter().map(submission_of).collect()
-        }
-        .boxed()
+        self.submissions_of_request(request, UNCONFIRMED, limit).boxed()
+    }
+
+    fn requested<'a>(
+        &'a self,
+        request: &'a RecipientRecord,
+        limit: u32,
+    ) -> BoxFuture<'a, Result<Vec<Uuid>, StoreError>> {
+        self.submissions_of_request(request, "", limit).boxed()
     }
 }

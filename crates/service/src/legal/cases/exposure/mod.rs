@@ -90,15 +90,15 @@ impl RowKey {
 }
 
 impl Exposure {
-    fn add(&mut self, key: RowKey, submissions: Vec<Uuid>, at: i64) {
+    fn add(&mut self, key: RowKey, submissions: Vec<Uuid>, (began, ended): (i64, i64)) {
         if submissions.is_empty() {
             return;
         }
         let contacts = self.rows.entry(key).or_default();
         contacts.submissions.extend(submissions);
         contacts.count += 1;
-        contacts.period =
-            Some(contacts.period.map_or((at, at), |(first, last)| (first.min(at), last.max(at))));
+        let (first, last) = contacts.period.unwrap_or((began, ended));
+        contacts.period = Some((first.min(began), last.max(ended)));
     }
 
     /// Takes out of each row that is only possible what another row has for certain.
@@ -204,7 +204,7 @@ impl LegalService {
         for (target, readers) in concerned.iter().zip(readers) {
             exposure.statuses.insert(target.submission, readers.statuses);
             for (key, at) in readers.rows {
-                exposure.add(key, vec![target.submission], at);
+                exposure.add(key, vec![target.submission], (at, at));
             }
         }
         Box::pin(self.add_releases(case, concerned, &mut exposure)).await?;

@@ -51,7 +51,7 @@ impl Members<'_> {
         &self,
         exposure: &mut Exposure,
         key: &RowKey,
-        at: i64,
+        period: (i64, i64),
         judge: impl Fn(Uuid, &Availability) -> Option<Basis>,
     ) -> bool {
         let mut by_basis: BTreeMap<Basis, Vec<Uuid>> = BTreeMap::new();
@@ -62,7 +62,7 @@ impl Members<'_> {
         }
         let has_any = !by_basis.is_empty();
         for (basis, ids) in by_basis {
-            exposure.add(RowKey { basis, ..key.clone() }, ids, at);
+            exposure.add(RowKey { basis, ..key.clone() }, ids, period);
         }
         has_any
     }
@@ -72,9 +72,10 @@ impl Members<'_> {
         let Report { index, lab, payload, .. } = report;
         match payload {
             Payload::Access(access) => {
-                let (range, at) = (previewed(access.body())?, access.body().accessed_at);
+                let (range, at) =
+                    (previewed(access.body())?, access.body().accessed_at.unix_seconds());
                 let key = self.row(Activity::Previewed, Party::Member(*lab));
-                self.add(exposure, &key, at.unix_seconds(), |id, statuses| {
+                self.add(exposure, &key, (at, at), |id, statuses| {
                     let was_shown =
                         range.contains(&id) && statuses.permits(self.release.purpose, *index);
                     was_shown.then_some(Basis::Logged)
@@ -99,7 +100,8 @@ impl Members<'_> {
                     }
                 };
                 let used = |id, statuses: &_| self.history.used((*lab, *index, said), id, statuses);
-                self.add(exposure, &key, said.used_at.unix_seconds(), used).then_some(false)
+                let at = said.used_at.unix_seconds();
+                self.add(exposure, &key, (at, at), used).then_some(false)
             }
             Payload::PurgeConfirmed(deletion) => {
                 let Removed::Submissions(named) = &deletion.body().removed else { return None };
@@ -181,7 +183,7 @@ impl LegalService {
         for download in &history.downloads {
             let key = members.row(Activity::Received, Party::Member(download.lab));
             let delivered = |id, statuses: &_| history.delivered(download, id, statuses);
-            members.add(exposure, &key, download.at.unix_seconds(), delivered);
+            members.add(exposure, &key, download.period(), delivered);
         }
         for report in &history.reports {
             let Some(is_plain) = members.add_report(exposure, report) else { continue };

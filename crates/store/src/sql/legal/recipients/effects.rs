@@ -10,15 +10,18 @@ use crate::{
     notifications::outbox::Attempt,
     sql::{
         append::{distinct, placeholders, row_groups, upsert_rows},
+        legal::deliveries::{may_have_received, may_have_sent},
         read::number,
     },
 };
 
-/// Whoever took a release along before the case locked what it concerns there has a copy, and is asked to
-/// remove it; or has confirmed that since they last took it along. Of everybody, or of one recipient (?5)
-/// of one release (?4). A complete download that was sent none of it does not count.
-pub(super) const ASK: &str = "WITH concerned AS MATERIALIZED (
-         SELECT submission, 
+/// Asks each recipient who may have been sent a case's content before its quarantine to delete it, or notes that they have
+/// confirmed that since their last such download. It covers all recipients, or one recipient (?5) of one release (?4).
+pub(super) fn ask_sql() -> String {
+    let was_sent = may_have_sent("release_downloads", "sent.submission");
+    let was_received = may_have_received("taken.release", "taken.recipient", "member.submission");
+    format!("WITH concerned AS MATERIALIZED (
+         SELECT submission,
             iif(locked_index < from_index, from_index, coalesce(locked_index, 9223372036854775807)) AS locked
          FROM case_spans CROSS JOIN cases ON cases.id = case_id
          WHERE case_id = ?1 AND until_index IS NULL),
@@ -32,14 +35,11 @@ pub(super) const ASK: &str = "WITH concerned AS MATERIALIZED (
                GROUP BY release) AS among
          CROSS JOIN release_downloads ON release_downloads.release = among.release AND leaf_index < locked
              AND (?4 IS NULL OR (release_downloads.release = ?4 AND recipient = ?5))
-         WHERE NOT EXISTS (SELECT 1 FROM deliveries
-                 WHERE deliveries.release = among.release AND download = leaf_index AND is_complete = 1)
-             OR EXISTS (SELECT 1 FROM concerned
+         WHERE EXISTS (SELECT 1 FROM concerned
                  CROSS JOIN release_members AS sent
                      ON sent.release = among.release AND sent.submission = concerned.submission
-                 WHERE sent.submission >= (SELECT first_member FROM delivered_members AS ranges
-                     WHERE ranges.release = among.release AND download = release_downloads.leaf_index
-                         AND last_member >= sent.submission ORDER BY last_member LIMIT 1))
+                 WHERE {was_sent} AND NOT EXISTS (SELECT 1 FROM spared_releases AS spared WHERE spared.case_id = ?1
+                     AND spared.submission = sent.submission AND spared.release = sent.release))
          GROUP BY release_downloads.release, recipient),
      told AS MATERIALIZED (
          SELECT release, recipient, CASE WHEN EXISTS (SELECT 1 FROM release_purges AS any_purge
@@ -52,7 +52,8 @@ pub(super) const ASK: &str = "WITH concerned AS MATERIALIZED (
                           AND spared.submission = member.submission AND spared.release = member.release)
                  LEFT JOIN release_purges AS purge ON purge.release = taken.release
                      AND purge.recipient = taken.recipient AND purge.submission = concerned.submission
-                     AND purge.leaf_index > taken.last) END AS confirmed
+                     AND purge.leaf_index > taken.last
+                 WHERE purge.leaf_index IS NOT NULL OR {was_received}) END AS confirmed
          FROM taken)
      INSERT INTO case_recipients (case_id, release, recipient, state, asked_index, changed_at, confirmed)
      SELECT ?1, release, recipient, iif(confirmed IS NULL, 'due', 'purge-confirmed'), ?2, ?3, confirmed
@@ -66,16 +67,24 @@ pub(super) const ASK: &str = "WITH concerned AS MATERIALIZED (
          OR (?4 IS NULL AND excluded.confirmed IS NULL AND EXISTS (SELECT 1 FROM case_spans
              CROSS JOIN release_members AS more ON more.submission = case_spans.submission
                  AND more.release = excluded.release
-             WHERE case_id = ?1 AND until_index IS NULL AND from_index > case_recipients.asked_index))";
+             WHERE case_id = ?1 AND until_index IS NULL AND from_index > case_recipients.asked_index))")
+}
 
-/// Of releases that have nothing of what a case concerns any more, nothing need be removed for it.
-pub(super) const FORGET: &str =
-    "DELETE FROM case_recipients WHERE case_id = ?1 AND release NOT IN (
-         SELECT release_members.release FROM case_spans
-         CROSS JOIN release_members ON release_members.submission = case_spans.submission
-         WHERE case_id = ?1 AND until_index IS NULL
-        AND NOT EXISTS (SELECT 1 FROM spared_releases AS spared WHERE spared.case_id = ?1
-            AND spared.submission = case_spans.submission AND spared.release = release_members.release))";
+/// Ends a case's requests for releases that have none of its content any more, and those to recipients who turn out not to
+/// have been sent any. What such a recipient or an officer has reported stays.
+pub(super) fn forget_sql() -> String {
+    let was_received =
+        may_have_received("member.release", "case_recipients.recipient", "member.submission");
+    format!(
+        "DELETE FROM case_recipients WHERE case_id = ?1 AND NOT EXISTS (SELECT 1 FROM case_spans
+         CROSS JOIN release_members AS member
+             ON member.release = case_recipients.release AND member.submission = case_spans.submission
+         WHERE case_spans.case_id = ?1 AND until_index IS NULL
+             AND NOT EXISTS (SELECT 1 FROM spared_releases AS spared WHERE spared.case_id = ?1
+                 AND spared.submission = member.submission AND spared.release = member.release)
+             AND (case_recipients.remains IS NOT NULL OR case_recipients.escalation IS NOT NULL OR {was_received}))"
+    )
+}
 
 /// Asks everybody who has a copy of what a case concerns to remove it.
 pub(in crate::sql) async fn ask(
@@ -83,8 +92,51 @@ pub(in crate::sql) async fn ask(
     case: Uuid,
     (index, at): (i64, i64),
 ) -> Result<(), StoreError> {
-    db::query(FORGET).bind(case.as_bytes().as_slice()).execute(&mut *connection).await?;
+    forget(connection, case).await?;
     ask_of(connection, case, (index, at), None).await
+}
+
+/// Does that in each case that is waiting for recipients, and concerns a member of this release.
+pub(in crate::sql) async fn ask_in_all_cases(
+    connection: &mut Connection,
+    release: Uuid,
+    at: i64,
+) -> Result<(), StoreError> {
+    const CASES: &str = "SELECT DISTINCT id, step_index FROM release_members
+         CROSS JOIN case_spans ON case_spans.submission = release_members.submission AND until_index IS NULL
+         CROSS JOIN cases ON cases.id = case_id AND state = 'propagating' WHERE release = ?";
+    let query = db::query_as(CASES).bind(release.as_bytes().as_slice());
+    let cases: Vec<(Vec<u8>, i64)> = query.fetch_all(&mut *connection).await?;
+    for (case, step) in cases {
+        ask(connection, super::id_of(&case)?, (step, at)).await?;
+    }
+    Ok(())
+}
+
+/// Corrects the requests that were made while a download ran, when it was not yet known what that would be sent.
+pub(in crate::sql) async fn follow_download(
+    connection: &mut Connection,
+    release: Uuid,
+    download: i64,
+    at: i64,
+) -> Result<(), StoreError> {
+    const REQUESTS: &str = "SELECT case_id, asked.recipient, asked_index FROM release_downloads AS own
+         CROSS JOIN case_recipients AS asked ON asked.recipient = own.recipient AND asked.release = own.release
+         WHERE own.release = ?1 AND own.leaf_index = ?2 AND asked_index > ?2 ORDER BY case_id";
+    let query = db::query_as(REQUESTS).bind(release.as_bytes().as_slice()).bind(download);
+    let requests: Vec<(Vec<u8>, Vec<u8>, i64)> = query.fetch_all(&mut *connection).await?;
+    for (case, recipient, asked) in requests {
+        let (case, recipient) = (super::id_of(&case)?, super::key_of(&recipient)?);
+        forget(connection, case).await?;
+        ask_of(connection, case, (asked, at), Some((release, recipient))).await?;
+    }
+    Ok(())
+}
+
+async fn forget(connection: &mut Connection, case: Uuid) -> Result<(), StoreError> {
+    let query = db::query(sqlx::AssertSqlSafe(forget_sql()));
+    query.bind(case.as_bytes().as_slice()).execute(connection).await?;
+    Ok(())
 }
 
 async fn ask_of(
@@ -93,7 +145,7 @@ async fn ask_of(
     (index, at): (i64, i64),
     only: Option<(Uuid, Thumbprint)>,
 ) -> Result<(), StoreError> {
-    db::query(ASK)
+    db::query(sqlx::AssertSqlSafe(ask_sql()))
         .bind(case.as_bytes().as_slice())
         .bind(index)
         .bind(at)

@@ -176,17 +176,7 @@ impl SqlLedger {
             .bind(release.as_bytes().as_slice())
             .execute(&mut *transaction)
             .await?;
-        let cases: Vec<(Vec<u8>, i64)> = db::query_as(
-            "SELECT DISTINCT id, step_index FROM release_members
-             CROSS JOIN case_spans ON case_spans.submission = release_members.submission AND until_index IS NULL
-             CROSS JOIN cases ON cases.id = case_id AND state = 'propagating' WHERE release = ?",
-        )
-        .bind(release.as_bytes().as_slice())
-        .fetch_all(&mut *transaction)
-        .await?;
-        for (case, step) in cases {
-            effects::ask(&mut transaction, id_of(&case)?, (step, at)).await?;
-        }
+        effects::ask_in_all_cases(&mut transaction, release, at).await?;
         Ok(transaction.commit().await?)
     }
 }

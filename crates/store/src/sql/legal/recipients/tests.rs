@@ -26,6 +26,8 @@ async fn nobody_walks_over_all_recipients() {
         effects::tried(RecipientState::Sent),
         effects::tried(RecipientState::Failed),
         effects::escalate_rest(),
+        effects::ask_sql(),
+        effects::forget_sql(),
     ]
     .into_iter()
     .chain(
@@ -35,8 +37,6 @@ async fn nobody_walks_over_all_recipients() {
             AFFECTED,
             UNWRITTEN,
             DOWNLOADS_DUE,
-            effects::ASK,
-            effects::FORGET,
             releases::WORDS,
             releases::LAST_WORDS,
         ]
