@@ -11,6 +11,7 @@ use super::{
     child::run_program,
     corpus::{Corpus, CorpusOptions},
     machine::{Machine, median},
+    urgent,
 };
 
 /// Options.
@@ -43,6 +44,8 @@ struct Report {
     /// The service's, during one export; 0 if it does not count them.
     sql_statements_per_submission: f64,
     service_memory_peak_bytes: Option<u64>,
+    /// During one more export, with `--urgent`.
+    slowest_urgent_seconds: Option<f64>,
     files: u64,
     /// The most that the exports of one round received together.
     files_received: u64,
@@ -80,6 +83,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         together.push(seconds);
         files_received = files_received.max(received);
     }
+    let slowest_urgent_seconds =
+        if arguments.corpus.urgent { slowest_urgent(&corpus, &caller)? } else { None };
     let (one_seconds, together_seconds) = (median(one), median(together));
     let report = Report {
         submissions: arguments.submissions,
@@ -89,6 +94,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         ratio: together_seconds / one_seconds,
         plain_seconds: arguments.plain.then(|| median(plain)),
         sql_statements_per_submission: median(statements),
+        slowest_urgent_seconds,
         service_memory_peak_bytes: corpus.service.memory_peak_bytes(),
         files,
         files_received,
@@ -104,8 +110,30 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     output.row(&format!("{} exports at once, s", report.at_once), together_seconds, 2);
     output.row("ratio", report.ratio, 2);
     output.row("files that they received together", files_received, 0);
+    if let Some(seconds) = slowest_urgent_seconds {
+        output.row("slowest hold and withdrawal meanwhile, s", seconds, 2);
+    }
+    if let Some(bytes) = report.service_memory_peak_bytes {
+        output.row("service peak memory, MiB", bytes >> 20, 0);
+    }
     output.json(&report);
     Ok(ExitCode::SUCCESS)
+}
+
+/// The seconds of the slowest hold and withdrawal during an export.
+fn slowest_urgent(corpus: &Corpus, caller: &[String]) -> Result<Option<f64>, Failure> {
+    thread::scope(|scope| {
+        block_on(async {
+            let (enroller, admin) = corpus.admin().await?;
+            let officer = enroller.member(&admin, "legal", "lars").await?.for_purpose("legal");
+            let exporting = async {
+                let (result, ended) = tokio::sync::oneshot::channel();
+                scope.spawn(move || drop(result.send(export(corpus, caller, 1))));
+                ended.await.map_err(Failure::service)?
+            };
+            Ok(urgent::during(true, corpus, &officer, exporting).await?.1)
+        })
+    })
 }
 
 /// Runs `count` exports into one new directory. Returns the seconds until the last has ended, the files received, and the
