@@ -125,25 +125,30 @@ impl Omitted {
         let mut payload = Outline::Object(json::decode(text)?);
         let mut omitted = Self::default();
         for (bit, optional) in Optional::of(kind) {
-            let placeholder =
-                to_raw_value(&(optional.placeholder)(&mut payload)).unwrap_or_default();
             let (mut absent, mut present) = (false, false);
-            payload.visit(optional.field, &mut |members, name| {
-                let placeholder = || Outline::Unparsed(Cow::Owned(placeholder.clone()));
-                match members.get(name) {
-                    Some(value) if !value.is_null() => return present = true,
-                    Some(value) => *value = placeholder(),
-                    None => members.0.push((name.into(), placeholder())),
-                }
-                absent = true;
+            payload.visit(optional.field, &mut |members, name| match members.get(name) {
+                Some(value) if !value.is_null() => present = true,
+                _ => absent = true,
             });
+            if !absent {
+                continue;
+            }
             // Whether authorship gives a right to share the request depends on who owns it.
             let is_needed =
                 optional.field == REQUEST_OWNER && payload.value("body.right_to_share") == "author";
-            if absent && (present || is_needed) {
+            if present || is_needed {
                 return Err(PayloadError::field(optional.field, FieldProblem::Missing));
             }
-            omitted.0 |= u32::from(absent) << bit;
+            let placeholder =
+                to_raw_value(&(optional.placeholder)(&mut payload)).unwrap_or_default();
+            payload.visit(optional.field, &mut |members, name| {
+                let placeholder = Outline::Unparsed(Cow::Owned(placeholder.clone()));
+                match members.get(name) {
+                    Some(value) => *value = placeholder,
+                    None => members.0.push((name.into(), placeholder)),
+                }
+            });
+            omitted.0 |= 1 << bit;
         }
         Ok((json::encode_text(&payload), omitted))
     }

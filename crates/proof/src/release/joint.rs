@@ -5,7 +5,7 @@
 
 use super::facts::{Facts, FactsMalformed, SignedFacts, attach, attachments_of};
 use crate::{
-    cose::{cbor, item::Item},
+    cose::{Attachments, SignedStatement, cbor, item::Item},
     hash::{HASH_BYTES, Hash},
     key::{PublicKey, SIGNATURE_BYTES, Thumbprint},
 };
@@ -123,12 +123,26 @@ impl FactsAttachments {
     /// # Errors
     /// [`FactsMalformed`] if the bytes are no statement.
     pub fn attach_to(&self, statement: &[u8]) -> Result<Vec<u8>, FactsMalformed> {
+        attach(statement, &self.pairs())
+    }
+
+    /// As [`Self::attach_to`], for a statement that is not encoded yet.
+    #[doc(hidden)]
+    pub fn encode_with(
+        &self,
+        statement: &SignedStatement,
+        attachments: &Attachments,
+    ) -> Result<Vec<u8>, FactsMalformed> {
+        attachments.encode_with_pairs(statement, &self.pairs()).or(Err(FactsMalformed))
+    }
+
+    fn pairs(&self) -> Vec<Vec<u8>> {
         let joint = self.joint.as_ref().map(|joint| {
             let mut pair = Vec::new();
             cbor::put_text(&mut pair, LABEL);
             cbor::put_bytes(&mut pair, &joint.to_bytes());
             pair
         });
-        attach(statement, &Vec::from_iter(self.facts.iter().map(SignedFacts::to_pair).chain(joint)))
+        self.facts.iter().map(SignedFacts::to_pair).chain(joint).collect()
     }
 }

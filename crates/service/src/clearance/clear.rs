@@ -26,7 +26,7 @@ use attestry_store::{
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
 
-use super::{ClearanceService, flags, status::left_for_later};
+use super::{ClearanceService, duplicates::Compared, flags, status::left_for_later};
 use crate::{
     ServiceError, boxed,
     kernel::{
@@ -51,6 +51,13 @@ pub struct Decided {
     pub decision: ClearanceDecision,
     /// Where it was logged.
     pub logged: Logged,
+}
+
+/// When a decision compares a submission's files with other submissions and with the bans.
+#[derive(Clone, Copy)]
+enum Comparison {
+    Always,
+    UnlessSuspended,
 }
 
 /// What is decided about: read once, for all purposes.
@@ -92,7 +99,7 @@ impl ClearanceService {
         self.kernel.submission_for(caller, Action::Clear, submission).await?;
         self.await_scan(submission).await?;
         let decide = async {
-            let matter = self.matter(submission).await?;
+            let matter = self.matter(submission, Comparison::Always).await?;
             let decided = match purposes {
                 Some(purposes) => self.decide_all(&matter, purposes).await,
                 None => self.decide_consented(&matter).await,
@@ -144,7 +151,8 @@ impl ClearanceService {
     /// Decides what is due after a review, or under new rules.
     pub(crate) async fn decide_due(&self, submission: Uuid) -> Result<(), ServiceError> {
         // Whoever reviewed waits for it, and so does the round that looks for what is due: once is enough.
-        let affected = self.in_turn(submission, Box::pin(self.decide_if_due(submission))).await?;
+        let decide = self.decide_if_due(submission, Comparison::UnlessSuspended);
+        let affected = self.in_turn(submission, Box::pin(decide)).await?;
         self.decide_again(affected).await;
         Ok(())
     }
@@ -155,7 +163,7 @@ impl ClearanceService {
             let decide = async {
                 // Made due during its turn: a decision that began before the change would mark it as done.
                 self.kernel.ledger.duplicates().decide_again(submission).await?;
-                self.decide_if_due(submission).await
+                self.decide_if_due(submission, Comparison::Always).await
             };
             let more = self.in_turn(submission, Box::pin(decide)).await;
             left_for_later(submission, more.map(|more| submissions.extend(more)));
@@ -175,16 +183,24 @@ impl ClearanceService {
     }
 
     /// Returns the other submissions whose flags changed.
-    async fn decide_if_due(&self, submission: Uuid) -> Result<Vec<Uuid>, ServiceError> {
+    async fn decide_if_due(
+        &self,
+        submission: Uuid,
+        comparison: Comparison,
+    ) -> Result<Vec<Uuid>, ServiceError> {
         if !self.kernel.ledger.people().is_undecided(submission).await? {
             return Ok(Vec::new());
         }
-        let matter = self.matter(submission).await?;
+        let matter = self.matter(submission, comparison).await?;
         let decided = self.decide_consented(&matter).await;
         matter.damage.map_or(decided, Err).map(|_| matter.affected)
     }
 
-    async fn matter(&self, submission: Uuid) -> Result<Matter, ServiceError> {
+    async fn matter(
+        &self,
+        submission: Uuid,
+        comparison: Comparison,
+    ) -> Result<Matter, ServiceError> {
         // Before the facts, so that what they rest on is never newer than they are.
         let policy_version = self.kernel.policy_version();
         // Before the record, so that a hold which the record misses makes the decision stale.
@@ -192,12 +208,22 @@ impl ClearanceService {
         let record = self.kernel.ledger.submission(submission).await?;
         let record = record.ok_or_else(|| no_submission(submission))?;
         let about = self.kernel.statements_about(submission).await?;
-        let compared = self.compare_with_others(&record, &about).await?;
+        let stored = match comparison {
+            Comparison::Always => None,
+            Comparison::UnlessSuspended => {
+                Box::pin(self.flags_if_suspended(&record, &about, matters)).await?
+            }
+        };
+        let compared = match stored {
+            Some(stored) => stored,
+            None => Box::pin(self.compare_with_others(&record, &about)).await?,
+        };
         let flags = flags::facts(&self.raised(&record, &about, &compared).await?);
         let (affected, is_partial) = (compared.affected, compared.is_partial);
         let is_excluded = Box::pin(self.is_excluded(&record, &about)).await?;
         let awaits_approval = Box::pin(self.awaits_approval(&record, &about)).await?;
-        let awaits_case = self.kernel.awaits_erasure_case(submission, &about).await?;
+        let awaits_case =
+            self.kernel.awaits_erasure_case(submission, about.erasure_requested).await?;
         Ok(Matter {
             policy_version,
             record,
@@ -211,6 +237,33 @@ impl ClearanceService {
             awaits_approval,
             awaits_case,
         })
+    }
+
+    /// The stored flags of cleared work that a legal hold or a case now suspends for every purpose. It was compared when it was
+    /// cleared, and is compared again before it is cleared again.
+    async fn flags_if_suspended(
+        &self,
+        record: &SubmissionRecord,
+        about: &StatementsAbout,
+        matters: MattersOn,
+    ) -> Result<Option<Compared>, ServiceError> {
+        let is_in_matter = matters.open_cases > 0 || record.lifecycle().is_suspended_by_hold();
+        if record.cleared.is_empty() || !is_in_matter {
+            return Ok(None);
+        }
+        let Some(stored) = self.stored_flags(record.id, about).await? else { return Ok(None) };
+        let flags = weighed(&flags::facts(&self.raised(record, about, &stored).await?));
+        let (owner, policies) = (self.kernel.key(record.owner).await?, self.kernel.policies());
+        let program = self.identity.program(&record.program).await?;
+        // An operator's rules may clear it even so.
+        for purpose in about.consented().union(record.cleared).iter() {
+            let whose = (record, &*owner, &program);
+            let facts = self.clearance_facts(whose, (about, matters), &policies, purpose).await?;
+            if policies.engine().clear_flagged(&facts, &flags).cleared {
+                return Ok(None);
+            }
+        }
+        Ok(Some(stored))
     }
 
     /// Decides about every purpose that the contractor consents to, or that is cleared now.

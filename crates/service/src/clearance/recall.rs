@@ -93,19 +93,18 @@ impl ClearanceService {
         let consented = match is_all_cleared || is_gone {
             true => None,
             false => {
-                let read;
-                let about = match known {
-                    Some(about) => about,
-                    None => {
-                        read = self.kernel.statements_about(record.id).await?;
-                        &read
-                    }
+                let consent = match known {
+                    Some(about) => about.consent(),
+                    None => self.kernel.consent_of(record.id).await?,
                 };
                 // The case of a request for erasure asks every recipient to delete, whichever purposes were withdrawn.
-                let is_requested = about.erasure_requested > record.last_attested
-                    && (self.kernel.awaits_erasure_case(record.id, about).await?
+                let is_requested = consent.erasure_requested > record.last_attested
+                    && (self
+                        .kernel
+                        .awaits_erasure_case(record.id, consent.erasure_requested)
+                        .await?
                         || self.is_quarantined_now(record.id).await?);
-                Some(if is_requested { PurposeSet::default() } else { about.consented() })
+                Some(if is_requested { PurposeSet::default() } else { consent.purposes })
             }
         };
         let affected = match released.iter().any(|it| it.taken_down.is_some()) && !is_gone {
@@ -168,12 +167,7 @@ impl ClearanceService {
             return Ok(published);
         };
         let is_spared = self.kernel.ledger.deferrals().is_spared((submission, release.id)).await?
-            && self
-                .kernel
-                .statements_about(submission)
-                .await?
-                .consented()
-                .contains(release.purpose);
+            && self.kernel.consent_of(submission).await?.purposes.contains(release.purpose);
         Ok(attestry_lifecycle::narrowed(
             published,
             is_spared,

@@ -2,14 +2,12 @@
 
 use std::collections::{HashSet, VecDeque};
 
-use attestry_store::sets::{SET_SIZE, in_sets};
-use tokio::task::JoinSet;
 use uuid::Uuid;
 
 use super::status::left_for_later;
 use crate::{
     ServiceError,
-    kernel::{setback, sync::Mutex},
+    kernel::{parallel::in_parallel_sets, sync::Mutex},
 };
 
 /// Submissions in one round.
@@ -36,22 +34,11 @@ impl Retries {
     {
         let (page, is_behind) = (PAGE as usize, self.keep_first_attempts(&mut due));
         due.extend(self.0.lock().iter().take(page));
-        // Each set is a task, so that they use several cores.
-        let mut sets = JoinSet::new();
-        for ids in due.chunks(SET_SIZE) {
-            let attempt = |id: &Uuid| {
-                let (id, attempt) = (*id, work(*id));
-                async move { (id, attempt.await) }
-            };
-            sets.spawn(setback::during(in_sets(Vec::from_iter(ids.iter().map(attempt)))));
-        }
-        let (results, setbacks): (Vec<_>, Vec<_>) = sets.join_all().await.into_iter().unzip();
-        if setbacks.contains(&true) {
-            setback::fail_run();
-        }
+        let attempts = Vec::from_iter(due.iter().copied().map(work));
+        let Ok(results) = in_parallel_sets(attempts).await else { return false };
         let mut failed = self.0.lock();
         failed.retain(|id| !due.contains(id));
-        for (id, result) in results.into_iter().flatten() {
+        for (id, result) in due.into_iter().zip(results) {
             failed.extend(result.is_err().then_some(id));
             left_for_later(id, result);
         }

@@ -16,7 +16,9 @@ use uuid::Uuid;
 use super::ClearanceService;
 use crate::{
     ServiceError,
-    kernel::{genesis::timestamp, setback, statements::StatementsAbout},
+    kernel::{
+        genesis::timestamp, parallel::in_parallel_sets, setback, statements::StatementsAbout,
+    },
 };
 
 /// Submissions in one question.
@@ -103,7 +105,10 @@ impl ClearanceService {
 
     /// Publishes a page of changes between suspended and recalled; answers whether there may be more. With a `hold`, only
     /// those under it, which then do not wait behind a large erasure.
-    pub(crate) async fn check_statuses(&self, hold: Option<Uuid>) -> Result<bool, ServiceError> {
+    pub(crate) async fn check_statuses(
+        self: &Arc<Self>,
+        hold: Option<Uuid>,
+    ) -> Result<bool, ServiceError> {
         let store = self.kernel.ledger.recalls();
         let requests = match hold {
             Some(hold) => store.status_checks_under(hold, CHECKS_PAGE).await?,
@@ -111,13 +116,17 @@ impl ClearanceService {
         };
         let submissions: BTreeSet<Uuid> =
             requests.iter().map(|(_, submission)| *submission).collect();
-        let checks = submissions.into_iter().map(|submission| async move {
-            let published = self.publish_status(submission).await;
-            let failed = published.is_err().then_some(submission);
-            left_for_later(submission, published);
-            failed
-        });
-        let failed: BTreeSet<Uuid> = in_sets(checks).await.into_iter().flatten().collect();
+        let check = |submission| {
+            let service = Arc::clone(self);
+            async move {
+                let published = service.publish_status(submission).await;
+                let failed = published.is_err().then_some(submission);
+                left_for_later(submission, published);
+                failed
+            }
+        };
+        let failed = in_parallel_sets(submissions.into_iter().map(check)).await?;
+        let failed: BTreeSet<Uuid> = failed.into_iter().flatten().collect();
         let done = requests.iter().filter(|(_, submission)| !failed.contains(submission));
         let done: Vec<i64> = done.map(|(request, _)| *request).collect();
         if !done.is_empty() {

@@ -169,6 +169,9 @@ impl IntakeService {
         &self,
         file: &Example,
     ) -> Result<Vec<(Hash, Uuid)>, ServiceError> {
+        if !self.kernel.ledger.duplicates().has_text_bans().await? {
+            return Ok(Vec::new());
+        }
         let pairs = self.marked_pairs(file).await?;
         let marks: Vec<i64> = pairs.keys().copied().collect();
         let shared = self.kernel.ledger.duplicates().banned_marks(&marks).await?;

@@ -19,6 +19,7 @@ pub(crate) mod judgement;
 mod keys;
 pub(crate) mod limiter;
 pub mod own_ids;
+pub(crate) mod parallel;
 pub(crate) mod person;
 pub(crate) mod pieces;
 pub mod policies;

@@ -10,6 +10,7 @@ use attestry_log::Snapshot;
 use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
+    payload::{Payload, StatementKind},
     size::{LeafIndex, TreeSize},
 };
 use attestry_store::{
@@ -24,6 +25,26 @@ use super::{
     authorize::{Action, Thing},
 };
 use crate::{ServiceError, boxed};
+
+/// The statements that a reader needs. Parsing is most of the cost of reading one, and decrypting is the rest.
+#[derive(Clone, Copy)]
+pub(crate) enum Kinds {
+    All,
+    Only(&'static [StatementKind]),
+    /// Kinds that only the service signs, so that the statements of members need not be decrypted.
+    OfService(&'static [StatementKind]),
+}
+
+impl Kinds {
+    fn may_include(self, payload: &[u8]) -> bool {
+        match self {
+            Self::All => true,
+            Self::Only(kinds) | Self::OfService(kinds) => {
+                Payload::leading_kind(payload).is_none_or(|kind| kinds.contains(&kind))
+            }
+        }
+    }
+}
 
 impl Kernel {
     /// Every entry about a submission, case, hold or release, in log order.
@@ -51,18 +72,28 @@ impl Kernel {
     pub(crate) async fn visit_payloads(
         &self,
         id: Uuid,
-        mut visit: impl FnMut(&EntryRecord, attestry_proof::payload::Payload, Vec<u8>),
+        visit: impl FnMut(&EntryRecord, Payload, Vec<u8>),
     ) -> Result<(), ServiceError> {
-        for page in self.all_entries_about(id).await?.chunks(super::statements::EVENTS_PER_QUESTION)
-        {
+        self.visit_payloads_among(id, Kinds::All, visit).await
+    }
+
+    /// The same for some kinds of statement. It may visit others too.
+    pub(crate) async fn visit_payloads_among(
+        &self,
+        id: Uuid,
+        kinds: Kinds,
+        mut visit: impl FnMut(&EntryRecord, Payload, Vec<u8>),
+    ) -> Result<(), ServiceError> {
+        let mut entries = self.all_entries_about(id).await?;
+        if let Kinds::OfService(_) = kinds {
+            entries.retain(|entry| self.log.service_key(Thumbprint(entry.issuer)).is_some());
+        }
+        for page in entries.chunks(super::statements::EVENTS_PER_QUESTION) {
             let indices = Vec::from_iter(page.iter().map(|entry| entry.index));
             for (entry, payload) in page.iter().zip(self.payloads_of(id, &indices).await?) {
-                if let Some((bytes, sealed)) = payload {
-                    visit(
-                        entry,
-                        attestry_proof::payload::Payload::parse_stored(&bytes, sealed)?,
-                        bytes,
-                    );
+                if let Some((bytes, sealed)) = payload.filter(|(bytes, _)| kinds.may_include(bytes))
+                {
+                    visit(entry, Payload::parse_stored(&bytes, sealed)?, bytes);
                 }
             }
         }

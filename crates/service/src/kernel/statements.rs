@@ -3,14 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use attestry_lifecycle::Facts;
-use attestry_platform::limits::CUSTODY_EVENTS_MAX;
 use attestry_policy::{
     clauses::Day,
     clearance::{AttestationKind, ScanFact},
     words,
 };
 use attestry_proof::{
-    cose::Subject,
     hash::Hash,
     key::Thumbprint,
     manifest::Role as ManifestRole,
@@ -37,7 +35,7 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::Kernel;
+use super::{Kernel, read::Kinds};
 use crate::{ServiceError, boxed};
 
 /// Every statement about a submission whose payload is still there.
@@ -72,7 +70,24 @@ pub(crate) struct StatementsAbout {
     pub(crate) independent_review: Option<u64>,
 }
 
+/// What a submission's contractor still consents to.
+pub(crate) struct Consent {
+    pub(crate) purposes: PurposeSet,
+    /// The newest withdrawal that requests erasure.
+    pub(crate) erasure_requested: Option<LeafIndex>,
+    /// Whether withdrawals of single purposes have left none.
+    has_no_purpose: bool,
+}
+
 impl StatementsAbout {
+    pub(crate) fn consent(&self) -> Consent {
+        Consent {
+            purposes: self.consented(),
+            erasure_requested: self.erasure_requested,
+            has_no_purpose: self.last_purpose_withdrawn().is_some(),
+        }
+    }
+
     /// The reason for which a flag was waived at this position or later.
     pub(crate) fn waiver_of(&self, flag: Flag, since: LeafIndex) -> Option<&str> {
         let (at, reason) = self.waivers.get(&flag)?;
@@ -315,9 +330,8 @@ impl Kernel {
         if !may_have_none {
             return Ok(lifecycle.with_consent(false));
         }
-        let about = self.statements_about(record.id).await?;
-        let awaits_case = self.awaits_erasure_case(record.id, &about).await?;
-        let has_no_purpose = about.last_purpose_withdrawn().is_some();
+        let Consent { erasure_requested, has_no_purpose, .. } = self.consent_of(record.id).await?;
+        let awaits_case = self.awaits_erasure_case(record.id, erasure_requested).await?;
         Ok(lifecycle.with_erasure_request(awaits_case).with_consent(has_no_purpose))
     }
 
@@ -326,9 +340,9 @@ impl Kernel {
     pub(crate) async fn awaits_erasure_case(
         &self,
         submission: Uuid,
-        about: &StatementsAbout,
+        erasure_requested: Option<LeafIndex>,
     ) -> Result<bool, ServiceError> {
-        let Some(requested) = about.erasure_requested else { return Ok(false) };
+        let Some(requested) = erasure_requested else { return Ok(false) };
         let cases = self.ledger.inventory().withdrawal_cases(submission).await?;
         // A request that an earlier case took up looks unanswered once that case has ended, but is not due.
         Ok(!is_answered(requested, &cases)
@@ -339,6 +353,21 @@ impl Kernel {
     pub(crate) async fn statements_about(
         &self,
         submission: Uuid,
+    ) -> Result<StatementsAbout, ServiceError> {
+        self.statements_among(submission, Kinds::All).await
+    }
+
+    /// As [`StatementsAbout::consent`], but it parses only the statements that this depends on.
+    pub(crate) async fn consent_of(&self, submission: Uuid) -> Result<Consent, ServiceError> {
+        let kinds = Kinds::Only(&[StatementKind::OwnWork, StatementKind::Withdrawal]);
+        Ok(self.statements_among(submission, kinds).await?.consent())
+    }
+
+    #[boxed]
+    async fn statements_among(
+        &self,
+        submission: Uuid,
+        kinds: Kinds,
     ) -> Result<StatementsAbout, ServiceError> {
         let mut about = StatementsAbout {
             leaves: HashMap::new(),
@@ -358,27 +387,12 @@ impl Kernel {
             erased_files: BTreeSet::new(),
             independent_review: None,
         };
-        let mut from = LeafIndex(0);
-        loop {
-            let subject = Subject::Submission(submission);
-            let entries = self.ledger.entries_about(subject, from, CUSTODY_EVENTS_MAX).await?;
-            let Some(last) = entries.last() else { return Ok(about) };
-            from = LeafIndex(last.index.0 + 1);
-            for page in entries.chunks(EVENTS_PER_QUESTION) {
-                let indices: Vec<LeafIndex> = page.iter().map(|entry| entry.index).collect();
-                let payloads = self.payloads_of(submission, &indices).await?;
-                for (entry, payload) in page.iter().zip(payloads) {
-                    // An erased statement is none: what it said counts for nothing any more.
-                    let Some((bytes, sealed)) = payload else { continue };
-                    let payload = Payload::parse_stored(&bytes, sealed)?;
-                    let issuer = Thumbprint(entry.issuer);
-                    about.add(entry.index, entry.leaf_hash, issuer, payload);
-                }
-            }
-            if entries.len() < CUSTODY_EVENTS_MAX as usize {
-                return Ok(about);
-            }
-        }
+        // An erased statement is none: what it said counts for nothing any more.
+        self.visit_payloads_among(submission, kinds, |entry, payload, _| {
+            about.add(entry.index, entry.leaf_hash, Thumbprint(entry.issuer), payload);
+        })
+        .await?;
+        Ok(about)
     }
 }
 

@@ -7,6 +7,7 @@
 
 use std::{
     collections::{BTreeMap, HashSet},
+    sync::Arc,
     time::Duration,
 };
 
@@ -14,31 +15,24 @@ use attestry_log::{
     LogError,
     journal::{JournalRecord, require_orders},
 };
-use attestry_proof::{
-    cose::Subject,
-    hash::Hash,
-    payload::{
-        Payload, Record,
-        erasure::{Erased, ErasureOrdered, ErasureScope},
-        fields::{Digest, Salt, SubmissionId, Timestamp},
-    },
-    size::LeafIndex,
-};
+use attestry_proof::{hash::Hash, size::LeafIndex};
 use attestry_store::{
-    keyring::Epoch,
-    ledger::{Effect, Precondition},
-    legal::{ConcernedSubmission, ErasureCounts, ErasureRecord},
-    sets::{in_sets, try_in_sets},
+    ledger::Precondition,
+    legal::{ConcernedSubmission, ErasureRecord},
+    sets::try_in_sets,
 };
 use uuid::Uuid;
 
-use super::LegalService;
+use super::{
+    LegalService,
+    erasure_statements::{state_erased, state_order},
+};
 use crate::{
     ServiceError, boxed,
     clearance::status::left_for_later,
     kernel::{
-        genesis::timestamp,
         own_ids::{REFUSED_FILES, is_own_id},
+        parallel::in_parallel_sets,
         safeguards::Safeguard,
         setback,
     },
@@ -51,8 +45,6 @@ const PAGE: u32 = 10_000;
 const RETRY_AFTER_S: i64 = 60;
 /// Submissions whose payloads are overwritten in one transaction, which every append waits for.
 const FORGOTTEN_AT_ONCE: usize = 128;
-/// Statements in flight at once.
-const STATEMENTS_AT_ONCE: usize = 512;
 /// Days after which no backup of the keyring or of the key-encryption keys may exist any more; see
 /// docs/operations/backup-and-restore.md.
 pub const KEY_BACKUPS_KEPT_DAYS: i64 = 35;
@@ -95,25 +87,7 @@ impl LegalService {
         decision: Decision,
         target: ConcernedSubmission,
     ) -> Result<(), ServiceError> {
-        let submission = target.submission;
-        let scope = match &target.files {
-            None => ErasureScope::Everything,
-            Some(files) => ErasureScope::Files(files.iter().copied().map(Digest).collect()),
-        };
-        let body = ErasureOrdered {
-            subject: SubmissionId(submission),
-            case: SubmissionId(decision.case),
-            scope,
-            decision: Digest(decision.decision),
-            approval: Digest(decision.approval),
-            ordered_at: timestamp(self.kernel.clock.now())?,
-        };
-        let payload = Payload::from(Record::new(Salt(self.kernel.random()), body)?);
-        let unstopped =
-            vec![Precondition::NotHeld { submission }, Precondition::NotOrdered { submission }];
-        let effect = Effect::OrderErasure { case: decision.case, target };
-        let subject = Subject::Submission(submission);
-        self.kernel.state_sealed(subject, &payload, (unstopped, vec![effect])).await.map(drop)
+        state_order(&self.kernel, decision, target).await
     }
 
     /// Carries out every order that is not carried out in full; answers with how many. One that cannot
@@ -224,16 +198,17 @@ impl LegalService {
         let epoch = self.kernel.vault.rotate_keys().await?;
         self.note_stuck(orders, &left);
         self.note_carried_out(journal.len() as u64).await?;
-        for page in erased.chunks(STATEMENTS_AT_ONCE) {
-            let stated =
-                page.iter().map(|(order, counts)| self.state_erased(order, *counts, epoch));
-            try_in_sets(stated).await?;
-            let words = page.iter().map(|(order, _)| async move {
+        let stated = erased.iter().map(|&(order, counts)| {
+            let (kernel, clearance) = (Arc::clone(&self.kernel), Arc::clone(&self.clearance));
+            let order = order.clone();
+            async move {
+                state_erased(&kernel, &order, counts, epoch).await?;
                 let submission = order.target.submission;
-                left_for_later(submission, self.clearance.publish_status(submission).await);
-            });
-            in_sets(words).await;
-        }
+                left_for_later(submission, clearance.publish_status(submission).await);
+                Ok::<_, ServiceError>(())
+            }
+        });
+        in_parallel_sets(stated).await?.into_iter().collect::<Result<(), _>>()?;
         // Those statements blanked what the journal's records still needed: digests of single files.
         self.kernel.ledger.legal().settle().await?;
         tracing::info!(orders = erased.len(), %epoch, "erased");
@@ -425,35 +400,6 @@ impl LegalService {
         }
         self.kernel.ledger.legal().settle().await?;
         Ok(left.into_iter().map(|(submission, _)| submission).collect())
-    }
-
-    async fn state_erased(
-        &self,
-        order: &ErasureRecord,
-        counts: ErasureCounts,
-        epoch: Epoch,
-    ) -> Result<(), ServiceError> {
-        let submission = order.target.submission;
-        let now = timestamp(self.kernel.clock.now())?;
-        let until = now.unix_seconds() + KEY_BACKUPS_KEPT_DAYS * 24 * 3600;
-        let body = Erased {
-            subject: SubmissionId(submission),
-            case: SubmissionId(order.case),
-            order: Digest(order.leaf),
-            keys_destroyed: counts.keys,
-            objects_deleted: counts.objects,
-            payloads_deleted: counts.payloads,
-            key_epoch: epoch.0,
-            erased_at: now,
-            beyond_backups_from: Timestamp::from_unix_seconds(until).ok_or_else(|| {
-                ServiceError::Malformed { what: "clock", reason: "it is beyond year 9999".into() }
-            })?,
-        };
-        let payload = Payload::from(Record::new(Salt(self.kernel.random()), body)?);
-        let whole = order.target.files.is_none();
-        let effect = Effect::Erased { order: order.ordered, submission, whole };
-        let subject = Subject::Submission(submission);
-        self.kernel.state_sealed(subject, &payload, (vec![], vec![effect])).await.map(drop)
     }
 
     /// Carries out again whatever the journal has and a restored backup brought back; before anything

@@ -6,24 +6,19 @@ use std::{
 };
 
 use attestry_proof::{hash::Hash, size::LeafIndex};
-use attestry_store::{
-    legal::{ConcernedSubmission, ErasureCounts, ErasureRecord},
-    sets::{SET_SIZE, in_sets},
-};
-use tokio::{sync::OnceCell, task::JoinSet};
+use attestry_store::legal::{ConcernedSubmission, ErasureCounts, ErasureRecord};
+use tokio::sync::OnceCell;
 use uuid::Uuid;
 
 use super::LegalService;
 use crate::{
     ServiceError,
     clearance::{ClearanceService, duplicates::Consequences},
-    kernel::{Kernel, own_ids::is_own_id, safeguards::Safeguard},
+    kernel::{Kernel, own_ids::is_own_id, parallel::in_parallel_sets, safeguards::Safeguard},
 };
 
 /// Orders whose results are written together.
 const PAGE: usize = 1024;
-/// Sets that are examined at the same time.
-const TASKS: usize = 3;
 
 impl LegalService {
     /// The counts of each order; `None` if its content is damaged, so that the search for its copies is incomplete.
@@ -55,7 +50,8 @@ impl LegalService {
         let (mut all, mut texts, mut affected, mut has_bans) =
             (Vec::new(), Vec::new(), BTreeSet::new(), false);
         for page in orders.chunks(PAGE) {
-            let examined = examiner.examine_all(page).await?;
+            let examine = |order: &ErasureRecord| Arc::clone(&examiner).examine(order.clone());
+            let examined = in_parallel_sets(page.iter().map(examine)).await?;
             let (mut counted, mut flags, mut records) = (Vec::new(), Vec::new(), Vec::new());
             let mut bans: BTreeMap<Uuid, Vec<Hash>> = BTreeMap::new();
             for (order, examined) in page.iter().zip(examined) {
@@ -136,34 +132,7 @@ struct Examiner {
 type Examined = Result<(ErasureCounts, Consequences), ServiceError>;
 
 impl Examiner {
-    /// Each set is a task, so that they run on several cores.
-    async fn examine_all(
-        self: &Arc<Self>,
-        orders: &[ErasureRecord],
-    ) -> Result<Vec<Examined>, ServiceError> {
-        let (mut tasks, mut results) = (JoinSet::new(), BTreeMap::new());
-        let mut sets = orders.chunks(SET_SIZE).enumerate();
-        loop {
-            while tasks.len() < TASKS
-                && let Some((number, orders)) = sets.next()
-            {
-                let (this, orders) = (Arc::clone(self), orders.to_vec());
-                tasks.spawn(async move {
-                    (number, in_sets(orders.iter().map(|it| this.examine_order(it))).await)
-                });
-            }
-            match tasks.join_next().await {
-                Some(Ok((number, examined))) => drop(results.insert(number, examined)),
-                Some(Err(error)) if error.is_panic() => {
-                    std::panic::resume_unwind(error.into_panic())
-                }
-                Some(Err(_)) => return Err(ServiceError::Busy),
-                None => return Ok(results.into_values().flatten().collect()),
-            }
-        }
-    }
-
-    async fn examine_order(&self, order: &ErasureRecord) -> Examined {
+    async fn examine(self: Arc<Self>, order: ErasureRecord) -> Examined {
         let counts = match order.counted {
             Some(counts) => counts,
             None => count_content(&self.kernel, &order.target).await?,
@@ -174,7 +143,7 @@ impl Examiner {
         }
         let mut found = self
             .clearance
-            .consequences_of(order, self.objections.contains(&order.case), &self.indexed)
+            .consequences_of(&order, self.objections.contains(&order.case), &self.indexed)
             .await?;
         if let Some(files) = order.target.files.as_ref().filter(|_| found.is_partial) {
             // Once a restart has destroyed them, waiting gains nothing.

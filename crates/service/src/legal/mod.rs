@@ -6,6 +6,7 @@ pub mod custodians;
 mod drafts;
 pub mod erase;
 mod erasure_preparation;
+mod erasure_statements;
 mod facade;
 pub mod holds;
 #[doc(hidden)]

@@ -385,6 +385,17 @@ impl ReleasesService {
         payload: Option<Vec<u8>>,
         with_checkpoint: bool,
     ) -> Result<Vec<u8>, ServiceError> {
+        let (statement, proofs) = self.proofs_of(entry, snapshot, with_checkpoint).await?;
+        Ok(Attachments { payload, ..proofs }.encode(&statement)?)
+    }
+
+    /// An entry's statement, and the same attachments without the payload.
+    pub(super) async fn proofs_of(
+        &self,
+        entry: &EntryRecord,
+        snapshot: &Snapshot,
+        with_checkpoint: bool,
+    ) -> Result<(SignedStatement, Attachments), ServiceError> {
         let statement = SignedStatement::parse_entry(&entry.entry)?;
         let path = self.kernel.log.inclusion(entry.index, snapshot.head.size).await?;
         let issuer = statement.header().issuer;
@@ -396,9 +407,9 @@ impl ReleasesService {
             receipts: vec![snapshot.receipt(entry.index, &path)],
             issuer_key: Some(issuer_key),
             log_proof: with_checkpoint.then(|| snapshot.proof_file(entry.index, path)),
-            payload,
+            payload: None,
         };
-        Ok(attachments.encode(&statement)?)
+        Ok((statement, attachments))
     }
 
     /// Members of a release after one, at most `limit`.

@@ -6,7 +6,6 @@ use std::collections::HashSet;
 use attestry_log::Snapshot;
 use attestry_policy::clearance::AttestationKind;
 use attestry_proof::{
-    cose::SignedStatement,
     hash::Hash,
     key::{PublicKey, Thumbprint},
     payload::{Payload, StatementKind as Kind},
@@ -116,16 +115,15 @@ impl ReleasesService {
             let Some(facts) = facts else { continue };
             let joint = signature.as_deref().and_then(JointSignature::from_bytes);
             let by_contractor = signature.and_then(|it| it.try_into().ok());
-            let message =
-                facts.to_be_signed(SignedStatement::parse_entry(&entry.entry)?.leaf_hash());
+            let (statement, attachments) = self.proofs_of(&entry, snapshot, false).await?;
+            let message = facts.to_be_signed(statement.leaf_hash());
             // Verifiers of earlier releases do not know joint signatures, and rely on this one.
             let by_service = by_contractor
                 .is_none()
                 .then(|| self.kernel.log.signers().service.sign(&message))
                 .transpose()?;
-            let envelope = self.transparent_entry(&entry, snapshot, None, false).await?;
             let facts = Some(SignedFacts { facts, by_contractor, by_service });
-            sequence.push(FactsAttachments { facts, joint }.attach_to(&envelope)?);
+            sequence.push(FactsAttachments { facts, joint }.encode_with(&statement, &attachments)?);
         }
         Ok(Attestations { statements: sequence, signers, consent })
     }

@@ -266,7 +266,7 @@ impl ReleasesService {
         let mut requests = store.asked_of(recipient, u32::MAX).await?;
         requests.retain(|it| it.release.id == release.id && it.confirmed.is_none());
         for request in requests {
-            let concerned = store.concerned_in(request.case, release.id, u32::MAX).await?;
+            let concerned = self.kernel.ledger.overview().requested(&request, u32::MAX).await?;
             for id in &concerned {
                 if self.was_recalled(*id, release, freed).await? {
                     requested.extend(&concerned);
@@ -325,7 +325,7 @@ impl ReleasesService {
         }
         let about = self.kernel.statements_about(submission).await?;
         Ok((was.is_none() && about.is_taken_back_since(release.purpose, release.index))
-            || self.kernel.awaits_erasure_case(submission, &about).await?
+            || self.kernel.awaits_erasure_case(submission, about.erasure_requested).await?
             // That case may have opened meanwhile.
             || self.has_open_case(submission).await?)
     }

@@ -9,6 +9,7 @@ use std::{
     collections::{BTreeSet, HashSet},
     io::{self, Read, Write as _},
     sync::Arc,
+    time::{Duration, Instant},
 };
 
 use attestry_proof::{
@@ -43,6 +44,8 @@ use crate::{
 
 /// The list of all members.
 const MEMBERS: &str = "members.jsonl";
+/// About one round trip to a database, so that a new answer could be just as old.
+const COMPARISON_AGE_MAX: Duration = Duration::from_millis(1);
 
 impl ReleasesService {
     /// Writes what belongs to a release into a stream.
@@ -55,7 +58,12 @@ impl ReleasesService {
             if download.is_by_link { &self.kernel.link_streams } else { &self.kernel.streams };
         pieces::send(turns.clone(), move |sink| {
             let download = Arc::new(download);
-            let mut archive = Archive { builder: Builder::new(sink), runtime, is_in_entry: false };
+            let mut archive = Archive {
+                builder: Builder::new(sink),
+                runtime,
+                is_in_entry: false,
+                compared: None,
+            };
             let mut delivery = DeliveryRecord::new(&self, &download);
             self.write_release(&download, &mut delivery, &mut archive)
                 .inspect_err(|error| archive.cut(error))?;
@@ -97,11 +105,10 @@ impl ReleasesService {
                     (member.submission, archive.runtime.block_on(ahead.next()).flatten());
                 archive.wait(self.require_entitled(download))?;
                 // It may have lost its clearance while others were sent.
-                let is_current = match archive.wait(self.is_unchanged(&mut read_at))? {
-                    true => *current,
-                    false => {
-                        archive.wait(self.member_now(release, id))?.is_some_and(|it| it.current)
-                    }
+                let is_current = if self.is_unchanged(&mut read_at, archive)? {
+                    *current
+                } else {
+                    archive.wait(self.member_now(release, id))?.is_some_and(|it| it.current)
                 };
                 if !delivery.admits(id, is_current) {
                     late.extend((!explained.contains(&id)).then_some(id));
@@ -135,9 +142,20 @@ impl ReleasesService {
 
     /// Whether the log still has the size at which a page was read. A member loses its clearance only with an entry. Once the
     /// log has grown, the size is forgotten.
-    async fn is_unchanged(&self, read_at: &mut Option<TreeSize>) -> Result<bool, ServiceError> {
-        if read_at.is_some() && *read_at != Some(self.committed_size().await?) {
-            *read_at = None;
+    ///
+    /// Small members go out together in one piece, so they share one comparison, unless that piece takes long to fill.
+    fn is_unchanged(
+        &self,
+        read_at: &mut Option<TreeSize>,
+        archive: &mut Archive,
+    ) -> io::Result<bool> {
+        let is_recent = archive.compared.is_some_and(|(piece, at)| {
+            piece == archive.pieces_sent() && at.elapsed() < COMPARISON_AGE_MAX
+        });
+        if read_at.is_some() && !is_recent {
+            let size = archive.wait(self.committed_size())?;
+            read_at.take_if(|it| *it != size);
+            archive.compared = Some((archive.pieces_sent(), Instant::now()));
         }
         Ok(read_at.is_some())
     }
@@ -291,7 +309,7 @@ impl ReleasesService {
             let content = loaded.files.get(number);
             // Time has passed since the member was checked only if it waited for the database or for the recipient.
             let has_waited = content.is_none() || archive.pieces_sent() != checked_at;
-            if has_waited && !archive.wait(self.is_unchanged(read_at))? {
+            if has_waited && !self.is_unchanged(read_at, archive)? {
                 archive.wait(self.require_current(download, member))?;
             }
             if let Some(content) = content {
@@ -342,6 +360,8 @@ struct Archive {
     builder: Builder<pieces::Sink>,
     runtime: Handle,
     is_in_entry: bool,
+    /// During which piece, and when, the log's size was last compared.
+    compared: Option<(u64, Instant)>,
 }
 
 impl Archive {

@@ -2,11 +2,11 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap, HashSet},
+    sync::Arc,
     time::{Duration, Instant},
 };
 
 use attestry_proof::{hash::Hash, payload::flags::Flag, size::LeafIndex};
-use attestry_store::sets::{SET_SIZE, in_sets};
 use attestry_store::{
     clearance::duplicates::FlaggedFile,
     legal::{ConcernedSubmission, scope::Claim},
@@ -20,11 +20,16 @@ use super::{
 use crate::{
     ServiceError,
     clearance::{ClearanceService, status::left_for_later},
-    kernel::safeguards::{ErasedClaim, Safeguard},
+    kernel::{
+        parallel::in_parallel_sets,
+        safeguards::{ErasedClaim, Safeguard},
+    },
 };
 
 /// How long one round looks for copies. The rest of a large case follows in later rounds.
 const ROUND: Duration = Duration::from_secs(2);
+/// Claims that are searched for between two looks at the time.
+const CLAIMS_AT_ONCE: usize = 512;
 /// Every start searches for each claim again, and must not journal the old ones each time.
 const JOURNALED_WITHIN_S: i64 = 24 * 3600;
 
@@ -39,7 +44,7 @@ pub(in crate::clearance) struct Followed {
 
 impl ClearanceService {
     /// Flags the copies of newly claimed content, and checks the flagged ones again when a claim has ended.
-    pub(crate) async fn follow_claims(&self) -> Result<(), ServiceError> {
+    pub(crate) async fn follow_claims(self: &Arc<Self>) -> Result<(), ServiceError> {
         let store = self.kernel.ledger.scope();
         let mut followed = self.followed_claims.lock().await;
         let step = store.last_case_step().await?;
@@ -64,11 +69,12 @@ impl ClearanceService {
             self.intake.complete_texts().await?;
         }
         let (started, mut done, mut records) = (Instant::now(), Vec::new(), Vec::new());
-        for some in new.chunks(2 * SET_SIZE) {
-            let found = in_sets(some.iter().map(|claim| {
-                self.copies_of_claimed(*claim, erased.open.get(claim).map(AsRef::as_ref))
-            }))
-            .await;
+        for some in new.chunks(CLAIMS_AT_ONCE) {
+            let search = |&claim: &Claim| {
+                let (this, erased) = (Arc::clone(self), erased.open.get(&claim).cloned());
+                async move { this.copies_of_claimed(claim, erased.as_deref()).await }
+            };
+            let found = in_parallel_sets(some.iter().map(search)).await?;
             for (claim, found) in some.iter().zip(found) {
                 match found {
                     Ok((copies, own)) => {

@@ -112,6 +112,37 @@ impl ClearanceService {
         self.flag_copies(record, about, false).await
     }
 
+    /// The flags on a submission's current files as they are stored. `None` if only a comparison can tell which of them count.
+    pub(super) async fn stored_flags(
+        &self,
+        submission: Uuid,
+        about: &StatementsAbout,
+    ) -> Result<Option<Compared>, ServiceError> {
+        if self.is_destroyed(submission).await? {
+            return Ok(None);
+        }
+        let read = async {
+            let flags = self.intake.flagged(submission).await?;
+            if flags.iter().any(|it| it.flag == Flag::Duplicate) {
+                return Ok(None);
+            }
+            let contents = if flags.is_empty() {
+                Contents::default()
+            } else {
+                self.contents(submission, about).await?
+            };
+            let with_path = |it: FlaggedFile| Some((it, contents.paths.get(&it.sha256)?.clone()));
+            let flagged = flags.into_iter().filter_map(with_path).collect();
+            Ok::<_, ServiceError>(Some(Compared { flagged, ..Compared::default() }))
+        };
+        let stored = read.await;
+        attestry_store::sets::regroup().await;
+        match stored {
+            Err(error) if error.is_damage() => Ok(None),
+            stored => stored,
+        }
+    }
+
     /// With `is_late`, earlier decisions could not see this submission's text, so being cleared protects no copy.
     async fn flag_copies(
         &self,

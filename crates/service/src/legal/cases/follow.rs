@@ -1,6 +1,8 @@
 //! What the service does in cases by itself: it acknowledges, opens a case for a withdrawal, orders
 //! what was decided, and moves a case on when that is done.
 
+use std::sync::Arc;
+
 use attestry_log::LogError;
 use attestry_policy::takedown::Need;
 use attestry_proof::{
@@ -15,25 +17,25 @@ use attestry_proof::{
 use attestry_store::{
     ledger::{Effect, Precondition},
     legal::{CaseRecord, ConcernedSubmission},
-    sets::{in_sets, try_in_sets},
 };
 use uuid::Uuid;
 
 use super::{
-    super::erase::{Decision, is_stopped},
+    super::{
+        erase::{Decision, is_stopped},
+        erasure_statements::state_order,
+    },
     CONCERNED_PAGE,
     submitter::Outcome,
 };
 use crate::{
     ServiceError, boxed,
-    kernel::{genesis::timestamp, setback},
+    kernel::{genesis::timestamp, parallel::in_parallel_sets, setback},
     legal::LegalService,
 };
 
 /// Cases or submissions in one question.
 const PAGE: u32 = 100;
-/// Orders in flight at once.
-const ORDERS_AT_ONCE: usize = 512;
 
 /// What the service does in a case by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -136,9 +138,11 @@ impl LegalService {
     /// one finds it recalled.
     pub(crate) async fn publish_recalls(&self, case: Uuid, limit: u32) -> Result<(), ServiceError> {
         let concerned = self.kernel.ledger.legal().concerned(case, None, limit).await?;
-        try_in_sets(concerned.iter().map(|it| self.clearance.publish_status(it.submission)))
-            .await?;
-        Ok(())
+        let publish = |target: ConcernedSubmission| {
+            let clearance = Arc::clone(&self.clearance);
+            async move { clearance.publish_status(target.submission).await }
+        };
+        in_parallel_sets(concerned.into_iter().map(publish)).await?.into_iter().collect()
     }
 
     /// Publishes a submission's status, if it changed since it was last logged.
@@ -174,25 +178,28 @@ impl LegalService {
             let Some(last) = page.last() else { return Ok(()) };
             after = Some(last.submission);
             Box::pin(self.spare_releases((record.id, record.concerned), &page)).await?;
-            for some in page.chunks(ORDERS_AT_ONCE) {
-                let decision = match decision {
-                    Some(known) => known,
-                    None => *decision.insert(self.decision(record).await?),
-                };
-                self.order_all(decision, some).await;
-            }
+            let decision = match decision {
+                Some(known) => known,
+                None => *decision.insert(self.decision(record).await?),
+            };
+            self.order_all(decision, &page).await?;
         }
     }
 
-    async fn order_all(&self, decision: Decision, targets: &[ConcernedSubmission]) {
-        let orders = targets.iter().map(|it| async move {
-            self.order_erasure(
-                decision,
-                Box::pin(self.intake.with_extracted_text(it.clone())).await?,
-            )
-            .await
+    async fn order_all(
+        &self,
+        decision: Decision,
+        targets: &[ConcernedSubmission],
+    ) -> Result<(), ServiceError> {
+        let orders = targets.iter().map(|target| {
+            let (kernel, intake) = (Arc::clone(&self.kernel), Arc::clone(&self.intake));
+            let target = target.clone();
+            async move {
+                let target = Box::pin(intake.with_extracted_text(target)).await?;
+                state_order(&kernel, decision, target).await
+            }
         });
-        for (order, it) in in_sets(orders).await.iter().zip(targets) {
+        for (order, it) in in_parallel_sets(orders).await?.iter().zip(targets) {
             match order {
                 Err(error) if is_stopped(error) => {
                     tracing::debug!(submission = %it.submission, "erasure skipped: on legal hold or already ordered");
@@ -206,6 +213,7 @@ impl LegalService {
                 Ok(()) => {}
             }
         }
+        Ok(())
     }
 
     /// Whether everything concerned is erased: all of a submission by this case or by another, single

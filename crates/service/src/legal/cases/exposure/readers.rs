@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use attestry_api::legal::matters::Activity;
 use attestry_proof::payload::{
-    Payload,
+    Payload, StatementKind as Kind,
     access::{Access, AccessAct, AccessObject},
     erasure::ErasureScope,
 };
@@ -14,7 +14,7 @@ use uuid::Uuid;
 use super::{Availability, Party, RowKey};
 use crate::{
     ServiceError,
-    kernel::access::is_export_of_records,
+    kernel::{access::is_export_of_records, read::Kinds},
     legal::{LegalService, cases::findings::order_ends_access},
 };
 
@@ -38,8 +38,10 @@ impl LegalService {
         let mut accesses: Vec<Access> = Vec::new();
         let (mut is_erased, mut gone, mut last_order) = (false, BTreeSet::new(), None);
         let (mut statuses, mut rows) = (Availability::default(), Vec::new());
+        let kinds =
+            Kinds::OfService(&[Kind::Access, Kind::Erased, Kind::Status, Kind::ErasureOrdered]);
         self.kernel
-            .visit_payloads(id, |entry, payload, _| match payload {
+            .visit_payloads_among(id, kinds, |entry, payload, _| match payload {
                 Payload::Access(access) if !is_erased => accesses.push(access.body().clone()),
                 Payload::Erased(erased) => is_erased |= last_order == Some(erased.body().order.0),
                 Payload::Status(_) => statuses.add(entry.index, &payload),
