@@ -57,6 +57,8 @@ pub enum Benchmark {
     Matter(matter::Arguments),
     /// Export a release into one directory from several processes at once, compared with one export.
     Exports(exports::Arguments),
+    /// Register submissions with a replica and without, and restore from it.
+    Replica(replica::Arguments),
 }
 
 impl Benchmark {
@@ -66,6 +68,7 @@ impl Benchmark {
             Self::Basic(command) => run(command, output),
             Self::Matter(arguments) => matter::run(&arguments, output),
             Self::Exports(arguments) => exports::run(&arguments, output),
+            Self::Replica(arguments) => replica::run(&arguments, output),
         }
     }
 }
@@ -77,8 +80,6 @@ pub enum Command {
     Append(append::Arguments),
     /// Register whole submissions as the browser signs them, until they are searchable.
     Submissions(submissions::Arguments),
-    /// Register submissions with a replica and without, and restore from it.
-    Replica(replica::Arguments),
     /// Fill a new log with submissions that await review, for the page benchmark.
     FillQueue(queue::Arguments),
     /// Take whole submissions of Office files through upload, scan, indexing, review and clearance.
@@ -116,7 +117,6 @@ pub fn run(command: Command, output: &Output) -> Result<ExitCode, Failure> {
     match command {
         Command::Append(arguments) => append::run(&arguments, output),
         Command::FillQueue(arguments) => queue::run(&arguments, output),
-        Command::Replica(arguments) => replica::run(&arguments, output),
         Command::Submissions(arguments) => submissions::run(&arguments, output),
         Command::Intake(arguments) => intake::run(&arguments, output),
         Command::Soak(arguments) => soak::run(&arguments, output),

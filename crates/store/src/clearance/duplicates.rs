@@ -93,8 +93,11 @@ pub trait Duplicates: Send + Sync {
     /// Extends bans to edited copies.
     fn ban_texts<'a>(&'a self, bans: &'a [TextBan]) -> Answer<'a, ()>;
 
-    /// Whether any text is banned.
-    fn has_text_bans(&self) -> Answer<'_, bool>;
+    /// Whether any text may be banned.
+    #[doc(hidden)]
+    fn has_text_bans(&self) -> Answer<'_, bool> {
+        Box::pin(async { Ok(true) })
+    }
 
     /// Those of these marks that a ban has.
     fn banned_marks<'a>(&'a self, marks: &'a [i64]) -> Answer<'a, Vec<BannedMark>>;
