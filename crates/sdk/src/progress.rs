@@ -223,7 +223,7 @@ impl fmt::Display for Warning {
             Self::FilesSaved(paths) => write!(f, "files that are extra, or may be edited or damaged, were moved out of the release, and are kept as {}", some_paths(paths)),
             Self::StrayCopies(paths) => write!(f, "recalled work may still be in {}; delete each file that has any, and move the others elsewhere, but leave the files of suspended or held work as they are", some_paths(paths)),
             Self::FileListLost(id) => write!(f, "the list of files of {id} is lost, so everything in its request and deliverable folders is deleted as recalled work; look for copies yourself, because the search may miss them"),
-            Self::HashesLost(count) => write!(f, "SHA256SUMS is missing, and nothing else identifies the files of {count} of the recalled members; look for copies yourself, because the search cannot recognize them"),
+            Self::HashesLost(count) => write!(f, "no list or checksum identifies the files of {count} of the recalled members; look for copies yourself, because the search cannot recognize them"),
             Self::ReleaseDamaged(path) => write!(f, "the rest of {} does not verify; `attestry verify` lists the findings, and exporting again repairs damage", path.display()),
             Self::NoPrompt => f.write_str("the task has no prompt; put the instructions into a text file, and name it with --prompt"),
             Self::LinksRemoved(count) => write!(

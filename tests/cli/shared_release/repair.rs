@@ -210,3 +210,60 @@ fn a_repair_leaves_held_work_alone_and_brings_back_no_recalled_work() {
     assert_eq!((&exported["verified"], &exported["submissions"]), (&json!(true), &json!(3)));
     assert_eq!(saved_texts(&exported), ["an edit of held work"]);
 }
+
+#[test]
+fn an_export_deletes_no_part_of_a_member_that_it_cannot_resume() {
+    let cluster = Cluster::new();
+    let (scene, release) = (cluster.scene(), cluster.scene().path("release"));
+    cluster.export();
+    let whole = copied(&release, &scene.path("whole"));
+    let folder = |number: usize| release.join("submissions").join(cluster.id(number));
+    let large = |number: usize| {
+        let name = names(&folder(number)).into_iter().find(|it| it.ends_with("large.bin"));
+        folder(number).join(name.unwrap())
+    };
+    // As if the connection had broken in this member's large file.
+    let interrupt_in = |number: usize| {
+        fs::remove_dir_all(&release).unwrap();
+        copied(&whole, &release);
+        let openings = fs::read_to_string(release.join("openings.jsonl")).unwrap();
+        let lines = Vec::from_iter(openings.split_inclusive('\n'));
+        fs::write(release.join("openings.jsonl"), lines[..number].concat()).unwrap();
+        fs::write(release.join("openings.jsonl.part"), lines[number]).unwrap();
+        fs::remove_file(release.join("SHA256SUMS")).unwrap();
+        (number + 1..4).for_each(|later| fs::remove_dir_all(folder(later)).unwrap());
+        fs::File::options().write(true).open(large(number)).unwrap().set_len(1000).unwrap();
+        names(&folder(number))
+    };
+    let purge = || finish(cluster.command(&["purge", &scene.at("release")])).exits(DONE).json();
+
+    // Another member follows the one, and none the other.
+    for number in [1, 3] {
+        let before = interrupt_in(number);
+        let placed = hold(scene, &["--submission", cluster.id(number)]);
+        published(scene, 1);
+        let exported = cluster.export();
+        assert_eq!(
+            (codes(&exported["report"]), &exported["submissions"]),
+            (vec!["not-cleared"], &json!(3))
+        );
+        assert_eq!(purge()["removed"], json!([]));
+        assert_eq!(
+            (names(&folder(number)), large(number).metadata().unwrap().len()),
+            (before, 1000)
+        );
+
+        end_hold(scene, &placed);
+        published(scene, 0);
+        let exported = cluster.export();
+        assert_eq!((&exported["verified"], &exported["submissions"]), (&json!(true), &json!(4)));
+    }
+
+    let before = interrupt_in(2);
+    cluster.withdraw(2);
+    published(scene, 1);
+    assert_eq!((&cluster.export()["verified"], names(&folder(2))), (&json!(false), before));
+    assert_eq!(purge()["removed"], json!([cluster.id(2)]));
+    assert!(!folder(2).exists());
+    assert_eq!(cluster.export()["verified"], true);
+}

@@ -36,13 +36,13 @@ pub(super) struct PartialFile {
     pub(super) hasher: ContentHasher,
 }
 
-/// The partly downloaded member, if it can be resumed. Otherwise its files are discarded.
+/// The partly downloaded member, if it can be resumed. Otherwise it is abandoned.
 pub(super) fn partial_member(directory: &Path, lists: &Lists) -> io::Result<Option<PartialMember>> {
     let begun = match partial_openings(directory)? {
         Some((openings, line)) if !lists.has(openings.submission) => {
             let begun = resumable(directory, &openings, &line)?;
             match begun.filter(|it| Some(it.submission) > lists.last()) {
-                None => discard(directory, &line).map(|()| None)?,
+                None => abandon(directory, &line).map(|()| None)?,
                 begun => begun,
             }
         }
@@ -68,11 +68,13 @@ pub(crate) fn partial_openings(directory: &Path) -> io::Result<Option<(MemberOpe
     Ok(MemberOpenings::parse_line(&line).ok().map(|openings| (openings, line)))
 }
 
-/// Deletes the downloaded files of the partial member with this line, and no others.
-pub(super) fn discard(directory: &Path, line: &[u8]) -> io::Result<()> {
+/// Gives up resuming the partial member with this line. Its content stays, like that of a complete member, because it may be
+/// under a legal hold; only a purge decides to delete it.
+pub(super) fn abandon(directory: &Path, line: &[u8]) -> io::Result<()> {
     let openings = MemberOpenings::parse_line(line).map_err(io::Error::other)?;
     for (path, _) in files(directory, &openings) {
-        if path.is_file() && !is_linked(directory, &path) {
+        let is_empty = fs::symlink_metadata(&path).is_ok_and(|it| it.is_file() && it.len() == 0);
+        if is_empty && !is_linked(directory, &path) {
             fs::remove_file(path)?;
         }
     }

@@ -26,7 +26,7 @@ use uuid::Uuid;
 
 use super::{
     evidence, reinstated,
-    resume::{PARTIAL_OPENINGS, PartialFile, PartialMember, discard, files},
+    resume::{PARTIAL_OPENINGS, PartialFile, PartialMember, abandon, files},
 };
 use crate::{
     directory::{
@@ -182,7 +182,7 @@ impl Unpacker {
         }
         // The partial member is no longer cleared, and none followed it.
         if let Some(begun) = self.wanted.begun.take() {
-            discard(&self.directory, &begun.line)?;
+            abandon(&self.directory, &begun.line)?;
         }
         self.unsynced.sync(&self.directory)?;
         let mut absent = reinstated::remove_ended_statuses(&self.directory, &brought)?;
@@ -245,7 +245,7 @@ impl Unpacker {
                 // A partial member that was passed over is no longer cleared.
                 if let Some(begun) = begun {
                     self.partial_openings = None;
-                    discard(&self.directory, &begun.line)?;
+                    abandon(&self.directory, &begun.line)?;
                 }
                 if self.recalled.contains(&submission) {
                     Mode::Skip
