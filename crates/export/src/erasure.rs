@@ -341,6 +341,12 @@ impl Certificate {
             "Unless a row says otherwise, the service destroyed the encryption keys of this content \
              and deleted the stored data.",
         );
+        if self.erasures.iter().any(|it| matches!(it.scope, ErasureScope::Files(_))) {
+            document.paragraph(
+                "Small files are stored together. The encrypted bytes of a small file that is erased by \
+                 itself remain, without its key, until the files that it was stored with are erased too.",
+            );
+        }
         let rows = self.erasures.iter().map(|erasure| {
             let Erasure { scope, erased, index, draft } = erasure;
             let what = match scope {

@@ -207,7 +207,7 @@ pub trait Files: Send + Sync {
     fn forget_file(&self, subject: Uuid, sha256: Hash) -> BoxFuture<'_, Result<(), FilesError>>;
 
     /// Replaces the records of these files by records of their deletion, so that no stored file is ever without its key.
-    /// By default the files stay on record until [`Files::end_deletion`].
+    /// A pack that loses its last file gets such a record too. By default the files stay on record until [`Files::end_deletion`].
     #[doc(hidden)]
     fn begin_deletions<'a>(
         &'a self,

@@ -119,7 +119,7 @@ impl Vault {
     }
 
     /// Destroys single files of a submission; unknown ones are no error. A file inside a pack leaves
-    /// bytes that no key opens.
+    /// bytes that no key opens, until the pack is deleted with its last file.
     ///
     /// # Errors
     /// See [`VaultError`]; one file that cannot be deleted keeps the others from nothing.

@@ -1,5 +1,7 @@
 //! Records of files in the ledger's database.
 
+use std::collections::BTreeMap;
+
 use attestry_proof::hash::Hash;
 use futures_util::future::BoxFuture;
 use uuid::Uuid;
@@ -230,21 +232,30 @@ impl SqlFiles {
     }
 
     async fn insert_deletions(&self, files: &[Deletion]) -> Result<(), FilesError> {
-        const STATEMENTS: [&str; 2] = [
-            "INSERT INTO file_deletions (subject, object, sha256) VALUES (?, ?, ?) ON CONFLICT DO NOTHING",
-            "DELETE FROM files WHERE subject = ? AND object = ? AND sha256 = ?",
-        ];
-        let mut transaction = self.writer.begin().await?;
+        const FILE: &str = "INSERT INTO file_deletions (subject, object, sha256) VALUES (?, ?, ?) ON CONFLICT DO NOTHING";
+        const RECORD: &str =
+            "DELETE FROM files WHERE subject = ? AND object = ? AND sha256 = ? RETURNING pack";
+        const EMPTY_PACK: &str = "INSERT INTO file_deletions (subject, object, sha256) SELECT ?1, ?2, ?3
+            WHERE NOT EXISTS (SELECT 1 FROM files WHERE subject = ?1 AND pack = ?2) ON CONFLICT DO NOTHING";
+        let about = |statement: &'static str, file: &Deletion| {
+            db::query(statement)
+                .bind(file.subject.as_bytes().to_vec())
+                .bind(file.object.0.as_bytes().to_vec())
+                .bind(file.sha256.0.to_vec())
+        };
+        let (mut transaction, mut packs) = (self.writer.begin().await?, BTreeMap::new());
         for file in files {
-            for statement in STATEMENTS {
-                db::query(statement)
-                    .bind(&file.subject.as_bytes()[..])
-                    .bind(&file.object.0.as_bytes()[..])
-                    .bind(&file.sha256.0[..])
-                    .execute(&mut *transaction)
-                    .await?;
+            about(FILE, file).execute(&mut *transaction).await?;
+            for row in about(RECORD, file).fetch_all(&mut *transaction).await? {
+                if row.try_get::<Option<Vec<u8>>, _>("pack")?.is_some() {
+                    let object = object_id(&row, "pack")?;
+                    packs.insert(object, Deletion { object, ..*file });
+                }
             }
             delete_parts(&mut transaction, file.object).await?;
+        }
+        for pack in packs.values() {
+            about(EMPTY_PACK, pack).execute(&mut *transaction).await?;
         }
         Ok(transaction.commit().await?)
     }

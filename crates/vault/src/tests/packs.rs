@@ -126,6 +126,23 @@ async fn one_file_of_a_pack_is_erased_and_its_neighbours_stay() {
 }
 
 #[tokio::test]
+async fn a_pack_is_deleted_with_its_last_file() {
+    let rig = Rig::new().await;
+    let (first, second) = (batch([10, 20, 30]), batch([40, 50]));
+    for files in [&first, &second] {
+        rig.vault.put_many(SUBJECT, files.clone()).await.unwrap();
+    }
+    rig.vault.erase_files(SUBJECT, &[first[0].0, second[0].0]).await.unwrap();
+    assert_eq!(rig.stored_parts().len(), 2);
+    rig.vault.erase_files(SUBJECT, &[first[1].0, first[2].0]).await.unwrap();
+    assert_eq!(rig.stored_parts().len(), 1);
+    assert_eq!(rig.read(SUBJECT, second[1].0).await, second[1].1);
+    rig.vault.erase_files(SUBJECT, &[second[1].0]).await.unwrap();
+    assert_eq!(rig.stored_parts().len(), 0);
+    assert_eq!(rig.vault.files().objects_of(SUBJECT).await.unwrap(), []);
+}
+
+#[tokio::test]
 async fn an_old_copy_of_an_erased_files_key_opens_under_no_key_of_today() {
     let rig = Rig::new().await;
     let files = batch([10, 20]);
