@@ -77,6 +77,6 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
 fn only(file: &Path) -> Result<UsedMembers, Failure> {
     let unusable =
         |reason: &dyn std::fmt::Display| Failure::usage(format!("{}: {reason}", file.display()));
-    let text = super::release::read_ids(file).map_err(|error| unusable(&error))?;
+    let text = super::release::read_ids(file)?;
     named_members(&text).map_err(|error| unusable(&error))
 }

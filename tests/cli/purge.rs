@@ -85,7 +85,7 @@ pub fn published(scene: &Scene, not_usable: u32) {
 
 /// Places a hold that names the lab; answers with its id.
 pub fn hold(scene: &Scene, scope: &[&str]) -> String {
-    if !std::path::Path::new(&scene.key("lena")).exists() {
+    if !Path::new(&scene.key("lena")).exists() {
         scene.join("pilot", "legal", "lena");
     }
     let matter = ["--matter", "Example v. Example", "--authority", "A letter of 2 February."];

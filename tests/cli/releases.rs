@@ -298,7 +298,7 @@ fn a_release_may_be_of_some_of_them_and_says_which() {
     let name = format!("pilot ({conditions})");
     assert_eq!((&all["count"], &all["name"]), (&json!(2), &json!(name)), "{all}");
     let ids = released.scene.at("ids.txt");
-    fs::write(&ids, format!("{}\n", released.ids[1])).unwrap();
+    fs::write(&ids, format!("\u{feff}{}\r\n", released.ids[1])).unwrap();
     let named = format!("ids:{ids}");
     let one = create("one", &named).exits(DONE).json();
     let name = one["name"].as_str().unwrap();

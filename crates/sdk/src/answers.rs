@@ -77,7 +77,8 @@ pub fn read(path: &Path) -> Result<Answers, Failure> {
 }
 
 /// Reads a text file as editors save it: UTF-8, or UTF-16 with a byte order mark, and with any kind of line ending.
-pub(crate) fn read_text(path: &Path, bytes_max: usize) -> Result<String, Failure> {
+#[doc(hidden)]
+pub fn read_text(path: &Path, bytes_max: usize) -> Result<String, Failure> {
     let unusable =
         |error: &dyn std::fmt::Display| Failure::usage(format!("{}: {error}", path.display()));
     let mut bytes = Vec::new();

@@ -111,7 +111,7 @@ fn asked_for(query: &str) -> Result<AskedFor, Failure> {
             continue;
         };
         let unusable = |reason: &dyn std::fmt::Display| Failure::usage(format!("{file}: {reason}"));
-        let ids = read_ids(file.as_ref()).map_err(|error| unusable(&error))?;
+        let ids = read_ids(file.as_ref())?;
         let ids = ids.split_whitespace().map(|id| {
             Uuid::try_parse(id)
                 .map_err(|_| unusable(&format_args!("{id:?} is not a submission ID")))
@@ -121,17 +121,11 @@ fn asked_for(query: &str) -> Result<AskedFor, Failure> {
     Ok((Some(conditions.join(" ")), submissions))
 }
 
-/// The text of a file or pipe with ids of submissions.
-pub(super) fn read_ids(path: &std::path::Path) -> std::io::Result<String> {
-    use std::io::{Error, Read as _};
-    /// Far more ids than one request takes.
-    const BYTES_MAX: u64 = 64 << 20;
-    let mut text = String::new();
-    std::fs::File::open(path)?.take(BYTES_MAX + 1).read_to_string(&mut text)?;
-    match text.len() as u64 > BYTES_MAX {
-        true => Err(Error::other(format!("a list of IDs can have at most {BYTES_MAX} bytes"))),
-        false => Ok(text),
-    }
+/// The text of a file or pipe with submission IDs.
+pub(super) fn read_ids(path: &std::path::Path) -> Result<String, Failure> {
+    /// Far more IDs than one request takes.
+    const BYTES_MAX: usize = 64 << 20;
+    attestry_sdk::answers::read_text(path, BYTES_MAX)
 }
 
 fn list(arguments: &ListArguments, output: &Output) -> Result<ExitCode, Failure> {

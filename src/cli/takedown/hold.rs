@@ -89,8 +89,8 @@ pub struct PlaceArguments {
     /// Cover all current and future submissions and drafts in the program.
     #[arg(long, conflicts_with = "release")]
     everything: bool,
-    /// Cover all submissions in the release with this name.
-    #[arg(long, value_name = "NAME", conflicts_with = "contractor")]
+    /// Cover all submissions in the release with this version, such as 1.0.
+    #[arg(long, value_name = "VERSION", conflicts_with = "contractor")]
     release: Option<String>,
     /// Cover all current and future submissions and drafts that match these keywords; OR separates
     /// alternatives. Files that cannot be read are not searched; hold them with --submission.

@@ -267,3 +267,31 @@ fn an_export_deletes_no_part_of_a_member_that_it_cannot_resume() {
     assert!(!folder(2).exists());
     assert_eq!(cluster.export()["verified"], true);
 }
+
+#[test]
+fn export_and_purge_take_over_a_download_by_curl_whose_lists_were_not_joined() {
+    let cluster = Cluster::new();
+    let (scene, release) = (cluster.scene(), cluster.scene().path("release"));
+    let link = scene.run("lab", &["release", "link", "pilot", "1.0"]).exits(DONE).json();
+    fs::create_dir(&release).unwrap();
+    let mut download = std::process::Command::new("sh");
+    download.args(["-c", "curl -fsS \"$0\" | tar -x", link["link"].as_str().unwrap()]);
+    assert!(download.current_dir(&release).status().unwrap().success());
+    // As if the connection had broken in the last member's openings.
+    let last = names(&release.join("openings")).into_iter().find(|it| it.contains(cluster.id(3)));
+    fs::write(release.join("openings").join(last.unwrap()), "{\"subm").unwrap();
+    fs::remove_dir_all(release.join("submissions").join(cluster.id(3))).unwrap();
+    let unpacked = copied(&release, &scene.path("unpacked"));
+
+    let exported = cluster.export();
+    assert_eq!((&exported["verified"], &exported["saved"]), (&json!(true), &json!([])));
+    assert_eq!((&exported["repaired"], &exported["submissions"]), (&json!([]), &json!(4)));
+
+    cluster.withdraw(1);
+    published(scene, 1);
+    let purged = finish(cluster.command(&["purge", &scene.at("unpacked")])).exits(DONE);
+    assert_eq!(purged.json()["removed"], json!([cluster.id(1)]));
+    assert!(!purged.stderr.contains("is lost"), "{}", purged.stderr);
+    assert!(!names(&unpacked).iter().any(|it| it.contains(cluster.id(1))));
+    assert!(!fs::read_to_string(unpacked.join("openings.jsonl")).unwrap().contains(cluster.id(1)));
+}

@@ -13,7 +13,7 @@ use attestry_proof::release::{Member, MemberOpenings};
 use attestry_verify::release::{ATTESTATIONS, OPENINGS, OpeningsLines, Statements, read_range};
 use uuid::Uuid;
 
-use super::{Writer, exists};
+use super::{Writer, exists, saved::is_folder};
 
 /// The first byte of a statement.
 const STATEMENT_START: u8 = 0xd2;
@@ -85,6 +85,47 @@ impl List {
         let has_foreign_content = exists(&path) && !path.is_file();
         Self { path, records: BTreeMap::new(), has_foreign_content }
     }
+}
+
+/// Adds to the lists what `tar` has unpacked as one file for each member, unless the user has already joined those.
+pub(crate) fn join_unpacked(writer: &Writer) -> io::Result<()> {
+    let directory = writer.directory();
+    let mut folders = Vec::new();
+    for (folder, list) in [("attestations", ATTESTATIONS), ("openings", OPENINGS)] {
+        let folder = directory.join(folder);
+        let entries = is_folder(&folder).then(|| fs::read_dir(&folder)).transpose()?;
+        let entries = entries.into_iter().flatten().flatten();
+        let files = entries.filter(|it| it.file_type().is_ok_and(|kind| kind.is_file()));
+        let by_member = files.filter_map(|it| {
+            let id = it.file_name().to_str()?.parse::<Uuid>().ok()?;
+            Some((id, it.path()))
+        });
+        folders.push((BTreeMap::from_iter(by_member), folder, list));
+    }
+    if folders.iter().all(|(parts, ..)| parts.is_empty()) {
+        return Ok(());
+    }
+    // A member's attestations come first, so they are complete if its openings are.
+    let mut complete = Vec::new();
+    for (id, path) in &folders[1].0 {
+        each_opening(path, |_, _| complete.push(*id))?;
+    }
+    writer.begin()?;
+    for (parts, _, list) in &folders {
+        let (path, temporary) = (directory.join(list), writer.temporary("list"));
+        let mut out = File::create(&temporary)?;
+        let sources = complete.iter().filter_map(|id| parts.get(id)).chain([&path]);
+        for source in sources.filter(|it| it.is_file()) {
+            io::copy(&mut File::open(source)?, &mut out)?;
+        }
+        out.sync_all()?;
+        fs::rename(temporary, path)?;
+    }
+    for (parts, folder, _) in &folders {
+        parts.values().try_for_each(fs::remove_file)?;
+        let _has_other_files = fs::remove_dir(folder);
+    }
+    Ok(())
 }
 
 /// Calls `take` for each well-formed line of a file of openings, with its offset. Returns whether it has other lines, apart

@@ -32,7 +32,7 @@ use crate::{
             OTHER_RELEASE, PARTIAL_MEMBERS, fetch_members, install_members, read_members,
             release_statements,
         },
-        lists::Lists,
+        lists::{Lists, join_unpacked},
         remove_all,
     },
 };
@@ -207,6 +207,7 @@ fn outcome(unpacked: io::Result<BTreeSet<Uuid>>, writer: &Writer) -> Result<BTre
 
 /// Puts the lists in order, and finds where the download continues.
 fn salvage(writer: &Writer, members: Option<&[Member]>) -> io::Result<Wanted> {
+    join_unpacked(writer)?;
     let lists = Lists::read(writer.directory(), members)?;
     let (after, begun) = (lists.last(), partial_member(writer.directory(), &lists)?);
     if members.is_some() {

@@ -160,6 +160,7 @@ async fn delete_and_confirm(
     }
     let is_lost = loss.is_some_and(|it| it.has_release);
     folder.authenticate(client, &known, &writer).await?;
+    crate::directory::lists::join_unpacked(&writer).map_err(unusable)?;
     writer.leave_as_found().map_err(unusable)?;
     let lists = folder.lists()?;
     let mut plan = folder.plan(&known, &lists, client.format_version(), loss);
