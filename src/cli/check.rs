@@ -15,6 +15,7 @@ use std::{
 use attestry_client::Client;
 use attestry_proof::{hash::Hash, litter::Litter, payload::recall::Disposition};
 use attestry_sdk::{
+    download::preserved,
     scan::files::sha256_of,
     sync::{
         follow::{follow_log, read_state, save_state},
@@ -232,10 +233,13 @@ async fn look_in(
     };
     let mut pairs = Pairs::open(directory, client.pin()?.path(), Some(state), None)
         .map_err(|error| refused(&error))?;
-    let places = pairs.find(wanted).map_err(|fault| refused(&fault))?;
+    let mut places = pairs.find(wanted).map_err(|fault| refused(&fault))?;
     let release = pairs.release();
     let suspended =
         suspended_now(client, release.program.as_str(), release.version.as_str()).await?;
+    for finding in places.iter_mut().flat_map(|place| &mut place.findings) {
+        preserved::correct(finding, &suspended);
+    }
     let proof =
         proofs.filter(|_| !places.is_empty()).map(|it| it.join(release.release.to_string()));
     // A second copy of the same release needs no second proof.

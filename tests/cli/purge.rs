@@ -281,6 +281,21 @@ fn erase_file(scene: &Scene, submission: &str, file: &Path) {
     step(scene, case, "closed", "recipients-escalated", &because);
 }
 
+/// What `release export` and `check` say about the only member of a copy that has lost its clearance.
+fn told(released: &Released, (version, name): (&str, &str), member: &str) -> [Value; 2] {
+    let (_, mut exported) = released.export(version, name);
+    let report = &mut exported["report"]["releases"][0];
+    assert_eq!(
+        report["finding_counts"],
+        json!({ report["findings"][0]["code"].as_str().unwrap(): 1 })
+    );
+    let directory = released.scene.at(name);
+    let file = format!("{directory}/submissions/{member}/deliverable/work/large.bin");
+    let check = ["check", &file, "--in", &directory];
+    let mut checked = released.scene.run("lab", &check).exits(REFUSED).json();
+    [report["findings"][0]["disposition"].take(), checked["files"][0]["status"].take()]
+}
+
 #[test]
 fn a_case_still_gets_what_was_cleared_again_without_the_erased_file() {
     let released = Released::taken_along();
@@ -305,7 +320,9 @@ fn a_case_still_gets_what_was_cleared_again_without_the_erased_file() {
     let synced = || scene.run("lab", &["sync", "--state", &state]).exits(DONE).json();
     let held = synced();
     assert_eq!((&held["suspended"], &held["recalled"]), (&json!([changed]), &json!([])), "{held}");
+    assert_eq!(told(&taken.released, ("1.0", "release"), changed), ["suspended"; 2]);
     end_hold(scene, hold["hold"].as_str().unwrap());
+    assert_eq!(told(&taken.released, ("1.0", "release"), changed), ["recalled"; 2]);
     assert_eq!(synced()["recalled"], json!([changed]));
     assert_eq!(taken.removals()[0]["confirmed_index"], json!(null));
     assert_eq!(taken.purge(&[]).exits(DONE).json()["removed"], json!([changed]));
@@ -330,6 +347,7 @@ fn an_earlier_release_without_the_erased_file_is_only_suspended() {
     released.create("3.0");
     assert_eq!(released.export("3.0", "last").0, DONE);
     erase_file(scene, changed, &file);
+    assert_eq!(told(&released, ("2.0", "later"), changed), ["suspended"; 2]);
     let purged = ["release", "later", "last"]
         .map(|name| scene.run("lab", &["purge", &scene.at(name)]).exits(DONE).json());
     assert_eq!(

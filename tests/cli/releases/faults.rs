@@ -57,11 +57,9 @@ fn a_damaged_member_is_named_and_the_others_arrive() {
         assert_eq!((code, &exported["submissions"]), (REFUSED, &json!(1)), "{exported}");
         let lost = exported["not_sent"][0].as_str().unwrap().to_owned();
         let other = released.ids.iter().find(|id| **id != lost).unwrap();
-        let arrived = names(&home.join(&folder).join("submissions"));
-        assert!(
-            !arrived.is_empty() && arrived.iter().all(|it| it.starts_with(other)),
-            "{arrived:?}"
-        );
+        // What arrived of the damaged member stays on disk, but is no task.
+        let tasks = fs::read_to_string(home.join(&folder).join("tasks.jsonl")).unwrap();
+        assert!(tasks.contains(other) && !tasks.contains(&lost), "{tasks}");
         if lost == released.ids[0] {
             let (code, exported) = released.export("1.0", "meanwhile");
             assert_eq!((code, &exported["not_sent"]), (REFUSED, &json!([lost])), "{exported}");

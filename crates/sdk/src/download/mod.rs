@@ -6,6 +6,8 @@ mod consistency;
 pub mod documents;
 pub(crate) mod evidence;
 mod fresh;
+#[doc(hidden)]
+pub mod preserved;
 pub(crate) mod publish;
 pub(crate) mod reinstated;
 pub(crate) mod repair;
@@ -159,6 +161,12 @@ async fn download_and_repair(
             .await?;
         save_state(verification.status.insert(folder.path().join("log.state")), &known)?;
         report = verify(&verification, false, progress)?;
+    }
+    if let Access::Key(release) = transfer.access {
+        let name = (release.program.as_str(), release.version.as_str());
+        progress
+            .cancellable(async { Ok(preserved::correct_report(client, name, &mut report).await?) })
+            .await?;
     }
     Ok(Downloaded {
         directory: directory.to_owned(),
