@@ -53,6 +53,31 @@ pub async fn cost_of(work: impl Future) -> Cost {
     Cost { statements, commits, guard_writes }
 }
 
+/// Asserts a bound on the costs of the same steps for few and for many items.
+///
+/// A busy machine splits sets and batches, which only ever adds to a cost. So a measurement that exceeds the bound is
+/// repeated, and the lowest count of each kind is compared.
+pub async fn assert_bounded<const STEPS: usize>(
+    mut measure: impl AsyncFnMut() -> [[Cost; STEPS]; 2],
+    is_bounded: impl Fn(Cost, Cost) -> bool,
+) {
+    let holds = |[few, many]: [[Cost; STEPS]; 2]| {
+        few.into_iter().zip(many).all(|(few, many)| is_bounded(few, many))
+    };
+    let mut lowest = measure().await;
+    for _ in 0..3 {
+        if holds(lowest) {
+            return;
+        }
+        for (low, cost) in lowest.as_flattened_mut().iter_mut().zip(measure().await.concat()) {
+            low.statements = low.statements.min(cost.statements);
+            low.commits = low.commits.min(cost.commits);
+            low.guard_writes = low.guard_writes.min(cost.guard_writes);
+        }
+    }
+    assert!(holds(lowest), "{lowest:?}");
+}
+
 #[tokio::test]
 async fn statements_and_syncs_grow_with_batches_and_not_with_entries() {
     if !is_alone(NAME) {

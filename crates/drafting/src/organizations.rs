@@ -187,6 +187,9 @@ pub fn is_same_spelling(one: &str, other: &str) -> bool {
 #[must_use]
 pub fn without_names<'a>(answer: &str, names: impl IntoIterator<Item = &'a str>) -> String {
     let names = Vec::from_iter(names);
+    if names.is_empty() {
+        return answer.to_owned();
+    }
     let is_listed = |part: &str| names.iter().any(|name| is_same_spelling(name, part));
     if is_listed(answer) {
         return String::new();

@@ -177,8 +177,10 @@ async fn what_is_erased_is_not_found_and_what_is_lost_is_made_again() {
 }
 
 async fn nobody_waits_for_a_long_page(scene: &Scene, known: Uuid) {
-    // Somebody began to read a page of the log, and does not come to its end.
+    // The index begins to read a page of the log, and never finishes. Only a page with a new entry makes it wait.
     let _reading = eventually("a read that has to wait for the database", async || {
+        let unrelated = scene.server.draft_about(&scene.owner, crate::api::support::new_id());
+        scene.server.register(&unrelated.signed(&scene.owner).encode()).await;
         let mut reading = Box::pin(scene.server.service.follow_log());
         reading.as_mut().now_or_never().is_none().then_some(reading)
     })

@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 use super::{Scene, matter_id};
 use crate::api::{
-    append_cost::{Cost, cost_of, counter, is_alone},
+    append_cost::{Cost, assert_bounded, cost_of, counter, is_alone},
     flags::Office,
     support::{Server, Work, hold, hold_on, new_id},
 };
@@ -134,26 +134,26 @@ async fn no_statement_is_run_for_each_submission() {
         return;
     }
     let scene = Scene::on(crate::api::clock::start().await).await;
-    let (mut costs, mut all) = (Vec::new(), Vec::new());
-    for count in SIZES {
+    let mut all = Vec::new();
+    let mut measure = async |count| {
         let ids = submit(&scene, count).await;
         scene.server.settle().await;
         let pack = cost_of(async { assert_eq!(export(&scene, &ids, true).await.0, count) }).await;
         let case = scene.objected_to(&lines(&ids)).await;
         assert_eq!(progress(&scene, case).await["ordered"], 0);
-        costs.push([pack, cost_of(scene.server.service.follow_cases()).await]);
+        let erasure = cost_of(scene.server.service.follow_cases()).await;
         assert_eq!(progress(&scene, case).await["erased"], count);
         all.extend(ids);
-    }
+        [pack, erasure]
+    };
     let added = (SIZES[1] - SIZES[0]) as u64;
-    for (few, many) in costs[0].into_iter().zip(costs[1]) {
-        // How entries fall into batches depends on timing, and each commit has its own statements.
-        let reads = |it: Cost| it.statements.saturating_sub(10 * it.guard_writes);
-        assert!(
-            reads(many) < reads(few) + added && many.commits < few.commits + added / 2,
-            "{costs:?}"
-        );
-    }
+    // How entries fall into batches depends on timing, and each commit has its own statements.
+    let reads = |it: Cost| it.statements.saturating_sub(10 * it.guard_writes);
+    assert_bounded(
+        async || [measure(SIZES[0]).await, measure(SIZES[1]).await],
+        |few, many| reads(many) < reads(few) + added && many.commits < few.commits + added / 2,
+    )
+    .await;
     assert_eq!(export(&scene, &all, false).await.0, all.len(), "several batches");
     assert_eq!(counter("sql_merges_failed"), 0);
 }
@@ -165,8 +165,8 @@ async fn decisions_and_statuses_share_statements_and_commits() {
         return;
     }
     let office = Office::on(crate::api::clock::start().await).await;
-    let (scene @ Scene { server, first, owner, .. }, mut costs) = (&office.scene, Vec::new());
-    for count in SIZES {
+    let scene @ Scene { server, first, owner, .. } = &office.scene;
+    let measure = async |count: usize| {
         let works = submit_works(scene, count).await;
         for work in &works {
             office.accept(work, owner).await;
@@ -178,15 +178,19 @@ async fn decisions_and_statuses_share_statements_and_commits() {
             server.send(&hold(server, first, matter_id(), hold_on(&ids)), first).await.status(201);
             server.settle().await;
         };
-        costs.push(cost_of(held).await);
+        let cost = cost_of(held).await;
         assert!(!office.is_cleared(&works[count - 1]).await);
-    }
+        [cost]
+    };
     let added = (SIZES[1] - SIZES[0]) as u64;
     // How entries fall into batches depends on timing, and each commit has its own statements.
     let reads = |it: Cost| it.statements.saturating_sub(15 * it.guard_writes);
     // A decision outside a set takes more than twenty statements.
-    assert!(reads(costs[1]) < reads(costs[0]) + 6 * added, "{costs:?}");
-    assert!(costs[1].commits < costs[0].commits + added, "{costs:?}");
+    assert_bounded(
+        async || [measure(SIZES[0]).await, measure(SIZES[1]).await],
+        |few, many| reads(many) < reads(few) + 6 * added && many.commits < few.commits + added,
+    )
+    .await;
 }
 
 #[tokio::test]
@@ -543,6 +547,8 @@ async fn the_exposure_and_the_certificate_count_the_same_exports_of_an_erased_fi
         .json();
     let exported = rows.as_array().unwrap().iter().find(|it| it["activity"] == "exported").unwrap();
     assert_eq!((&exported["count"], findings(scene, case).await.1.exports), (&json!(1), 1));
+    let text = super::scope::certificate(scene, case).await;
+    assert!(text.contains("Small files are stored together"), "{text}");
 }
 
 #[tokio::test]

@@ -35,6 +35,8 @@ pub(crate) struct Directory {
     by_name: BTreeMap<String, Organization>,
     /// The organizations that have each key among their own names, in any legal form.
     by_key: HashMap<String, BTreeSet<String>>,
+    /// The organizations that list an unrelated name.
+    distinguished: BTreeSet<String>,
 }
 
 /// Whether an officer has said that this name is not the organization's.
@@ -45,6 +47,11 @@ pub(crate) fn is_unrelated(organization: &Organization, name: &str) -> bool {
 impl Directory {
     pub(crate) fn all(&self) -> impl Iterator<Item = &Organization> {
         self.by_name.values()
+    }
+
+    /// The organizations that an officer has told apart from another name.
+    pub(crate) fn distinguished(&self) -> impl Iterator<Item = &Organization> {
+        self.distinguished.iter().filter_map(|name| self.by_name.get(name))
     }
 
     /// The organizations that have this name, alias or former name in any legal form, unless an officer has told them apart.
@@ -82,6 +89,7 @@ impl Directory {
 
     pub(crate) fn remove(&mut self, name: &str) {
         let removed = self.by_name.remove(name);
+        self.distinguished.remove(name);
         for key in removed.iter().flat_map(Organization::own_names).flat_map(keys_with_any_form) {
             self.by_key.entry(key).or_default().remove(name);
         }
@@ -91,6 +99,9 @@ impl Directory {
         self.remove(&organization.name);
         for key in organization.own_names().flat_map(keys_with_any_form) {
             self.by_key.entry(key).or_default().insert(organization.name.clone());
+        }
+        if !organization.unrelated.is_empty() {
+            self.distinguished.insert(organization.name.clone());
         }
         self.by_name.insert(organization.name.clone(), organization);
     }
@@ -158,8 +169,11 @@ impl Registry {
 
     /// Whether work for this employer or client is excluded in a program.
     pub(crate) fn excludes(&self, program: &str, answer: &str) -> bool {
-        let declared = declared_keys(answer);
-        if declared.is_disjoint(self.excluded_keys(program)) {
+        let excluded = self.excluded_keys(program);
+        // The keys of the whole answer are among its declared keys, and much cheaper to compute.
+        if excluded.is_empty()
+            || keys(answer).is_disjoint(excluded) && declared_keys(answer).is_disjoint(excluded)
+        {
             return false;
         }
         if without_names(answer, self.unrelated_names(program)) == answer {
@@ -179,7 +193,7 @@ impl Registry {
     /// The names that officers have told apart from an organization.
     pub(crate) fn unrelated_names<'a>(&'a self, program: &'a str) -> impl Iterator<Item = &'a str> {
         self.applying(program)
-            .flat_map(|(_, directory)| directory.all())
+            .flat_map(|(_, directory)| directory.distinguished())
             .flat_map(|it| &it.unrelated)
             .map(String::as_str)
     }

@@ -152,7 +152,7 @@ pub(super) fn apply(
     }
     let mut changed = apply_answers(directory, &mut organization, change)?;
     // The answer may have been given before this record existed.
-    for other in directory.all().filter(|it| is_unrelated(it, &name)) {
+    for other in directory.distinguished().filter(|it| is_unrelated(it, &name)) {
         if !is_unrelated(&organization, &other.name) {
             organization.unrelated.push(other.name.clone());
         }
