@@ -15,7 +15,10 @@ const GROUPS: [(&str, &[&str]); 9] = [
         &["case", "search", "organization", "hold", "export", "waive", "approve", "ban"],
     ),
     ("Rights holders", &["notice"]),
-    ("Dataset consumers", &["release", "check", "use", "sync", "removals", "purge", "webhook"]),
+    (
+        "Dataset consumers",
+        &["release", "check", "use", "summary", "sync", "removals", "purge", "webhook"],
+    ),
     ("Administrators", &["program", "invite", "approval", "service-account", "draft", "policy"]),
     ("Auditors", &["verify", "custody", "lineage", "monitor", "witness"]),
     (

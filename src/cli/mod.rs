@@ -56,6 +56,7 @@ mod sign_in_rule;
 mod status;
 mod storage;
 pub mod submit;
+mod summary;
 mod sync;
 mod takedown;
 mod trust;
@@ -203,6 +204,8 @@ enum Command {
     Release(release::Command),
     /// Record that a run used a release.
     Use(uses::Arguments),
+    /// Draft the training-data summary of a model or a release.
+    Summary(summary::Arguments),
     /// Trace a submission to releases and runs, or a run to its data.
     Lineage(lineage::Arguments),
     /// Verify statements, proofs, audit packs and releases offline.
@@ -316,6 +319,7 @@ pub fn run() -> ExitCode {
         Command::Export(arguments) => export::run(&arguments, &output),
         Command::Release(command) => release::run(command, &output),
         Command::Use(arguments) => uses::run(&arguments, &output),
+        Command::Summary(arguments) => summary::run(&arguments, &output),
         Command::Lineage(arguments) => lineage::run(&arguments, &output),
         Command::Verify(arguments) => verify::run(&arguments, &output),
         Command::Check(arguments) => check::run(&arguments, &output),

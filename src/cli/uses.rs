@@ -6,7 +6,7 @@ use std::{
 };
 
 use attestry_proof::payload::consumer::{RunKind, UsedMembers};
-use attestry_sdk::uses::{RecordedUse, Run, record_use};
+use attestry_sdk::uses::{RecordedUse, Run, kind_of_release, record_use};
 use attestry_service::releases::uses::named_members;
 use attestry_terminal::show_progress;
 
@@ -29,9 +29,9 @@ pub struct Arguments {
     /// Your name for the run, such as its ID in your tracker.
     #[arg(long, value_name = "ID")]
     run: String,
-    /// evaluation or training.
+    /// evaluation or training [default: what the release is for].
     #[arg(long, value_parser = kind)]
-    kind: RunKind,
+    kind: Option<RunKind>,
     /// The model that was evaluated or trained.
     #[arg(long, value_name = "NAME")]
     model: String,
@@ -44,6 +44,9 @@ pub struct Arguments {
     /// When the release was used, such as 2026-01-31T09:30:00Z [default: now].
     #[arg(long, value_name = "TIME")]
     at: Option<String>,
+    /// State that the run included submissions that were already suspended, recalled or superseded.
+    #[arg(long)]
+    included_recalled: bool,
     #[command(flatten)]
     caller: Caller,
     #[command(flatten)]
@@ -56,17 +59,29 @@ fn kind(text: &str) -> Result<RunKind, String> {
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let Arguments { program, version, caller, signing, .. } = arguments;
-    let mut run = Run::new(&arguments.run, arguments.kind, &arguments.model);
-    run.results = arguments.results.as_deref();
-    run.members = arguments.only.as_deref().map_or(Ok(UsedMembers::All), only)?;
-    run.used_at = arguments.at.as_deref().map(|at| read("--at", at)).transpose()?;
+    let members = arguments.only.as_deref().map_or(Ok(UsedMembers::All), only)?;
+    let used_at = arguments.at.as_deref().map(|at| read("--at", at)).transpose()?;
     let (signing, progress) = (signing.options(output)?, show_progress(output));
     match block_on(async {
-        Ok(record_use(&caller.connect().await?, program, version, run, &signing, &progress).await?)
+        let client = caller.connect().await?;
+        let kind = match arguments.kind {
+            Some(kind) => kind,
+            None => kind_of_release(&client, program, version).await?,
+        };
+        let mut run = Run::new(&arguments.run, kind, &arguments.model);
+        run.results = arguments.results.as_deref();
+        run.members = members;
+        run.used_at = used_at;
+        run.included_recalled = arguments.included_recalled;
+        Ok(record_use(&client, program, version, run, &signing, &progress).await?)
     })? {
         RecordedUse::New(logged) => output.json(&logged),
         RecordedUse::Existing(before) => {
-            output.good(format_args!("already recorded: entry {}", before.index));
+            output.good(format_args!(
+                "already recorded: entry {}, as used at {}",
+                before.index,
+                attestry_terminal::plain(&before.used_at)
+            ));
             output.json(&serde_json::json!({ "kind": "use", "stated_before": before }));
         }
     }

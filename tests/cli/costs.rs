@@ -39,6 +39,8 @@ fn an_export_and_a_takedown_work_in_sets() {
     let statements = report["sql_statements_per_submission"].as_f64().unwrap();
     assert!((1.0..8.0).contains(&statements), "{report}");
 
+    assert_eq!(bench(&[&["summary", "--rounds", "1"][..], &corpus].concat())["submissions"], 64);
+
     let report = bench(&[&["takedown", "--whole"][..], &corpus].concat());
 
     assert_eq!(report["erased"], 64);

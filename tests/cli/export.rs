@@ -210,7 +210,7 @@ fn a_pack_without_its_index_is_no_bag_of_evidence() {
             assert!(!judged(&scene.path("folder"), &trust).unwrap().verified);
         }
     }
-    // Unpacked, it is said to be unpacked.
+    // Extracted, it gets the verdict of the archive.
     let folder = scene.path("unpacked");
     for (name, bytes) in &whole {
         let file = folder.join(name);
@@ -218,8 +218,13 @@ fn a_pack_without_its_index_is_no_bag_of_evidence() {
         fs::write(file, bytes).unwrap();
     }
     let report = judged(&folder, &trust).unwrap();
-    assert!(!report.verified);
-    assert!(report.to_text(false).contains("verify the archive itself"));
+    assert!(report.verified && report.packs.len() == 1, "{}", report.to_text(false));
+    fs::write(folder.join("custody.csv"), "edited").unwrap();
+    assert_eq!(judged(&folder, &trust).unwrap().packs[0].code, Some("pack-contents"));
+    for name in ["pack.json", "pack.cose"] {
+        fs::remove_file(folder.join(name)).unwrap();
+    }
+    assert_eq!(judged(&folder, &trust).unwrap().packs[0].code, Some("pack-index"));
 }
 
 /// What a service could sign that lies: each must be found by what the statements say.

@@ -2,7 +2,7 @@
 
 use crate::cli::support::{DONE, USAGE, attestry};
 
-const COMMANDS: [&str; 52] = [
+const COMMANDS: [&str; 53] = [
     "approve",
     "organization",
     "reread",
@@ -41,6 +41,7 @@ const COMMANDS: [&str; 52] = [
     "release",
     "use",
     "lineage",
+    "summary",
     "purge",
     "removals",
     "webhook",

@@ -25,7 +25,7 @@ mod deploy;
 mod docs;
 mod doctor;
 mod evaluation;
-mod export;
+pub mod export;
 mod format;
 mod handling;
 mod help;

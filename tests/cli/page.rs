@@ -91,6 +91,22 @@ impl Page {
         self.said(name)
     }
 
+    /// Drops these files on it together; answers with what it says about the first.
+    pub fn judge_together(&mut self, files: &[&[u8]]) -> Said {
+        self.given += 1;
+        let name = |at: usize| format!("{}-{at}", self.given);
+        let named = Vec::from_iter(
+            files.iter().enumerate().map(|(at, bytes)| (name(at), hex::encode(bytes))),
+        );
+        self.browser.run(&format!(
+            "const dataTransfer = new DataTransfer();
+             for (const [name, hex] of {}) dataTransfer.items.add(new File([Uint8Array.from(hex.match(/../g), it => parseInt(it, 16))], name));
+             return document.dispatchEvent(new DragEvent('drop', {{ dataTransfer }}))",
+            json!(named)
+        ));
+        self.said(&name(0))
+    }
+
     fn said(&self, name: &str) -> Said {
         let kind = "document.getElementById('verdict').dataset.verdict";
         self.browser.wait(&format!(

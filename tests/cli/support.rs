@@ -56,6 +56,13 @@ impl Run {
         assert!(self.stderr.contains(words), "{words:?} is not said: {self:?}");
         self
     }
+
+    /// The same for standard output.
+    #[track_caller]
+    pub fn prints(self, words: &str) -> Self {
+        assert!(self.stdout.contains(words), "{words:?} is not printed: {self:?}");
+        self
+    }
 }
 
 thread_local! {

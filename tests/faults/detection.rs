@@ -133,8 +133,9 @@ async fn damage_rows(fixture: &Fixture, mut sample: Sample) {
 /// the releases that a case spares or that a restore lost, deferred deletions, where notices were routed, pending status checks and notices, spent tokens,
 /// fingerprints of erased files and of what notices name, files that no statement names yet, letters on
 /// their way with the links they repeat and whom they are to, where recipients want to be called, the position of the
-/// newest pack, what witnesses contradict, and the schema's own history have nothing to be compared with.
-const BEYOND: [&str; 48] = [
+/// newest pack, counts of answers that may since be erased, what witnesses contradict, and the schema's own history have nothing to be compared with.
+const BEYOND: [&str; 49] = [
+    "answer_counts",
     "lost_releases",
     "spared_releases",
     "deferred_copies",

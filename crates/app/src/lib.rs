@@ -269,6 +269,7 @@ impl Application {
         self.jobs.start(&self.service, Job::catch_up());
         self.jobs.start(&self.service, Job::clean_up());
         self.jobs.start(&self.service, Job::index());
+        self.jobs.start(&self.service, Job::count_answers());
         if self.identity.scan {
             self.jobs.start(&self.service, Job::scan());
         }

@@ -37,6 +37,7 @@ mod similar;
 mod soak;
 mod statements;
 mod submissions;
+mod summary;
 mod synthetic;
 mod takedown;
 mod urgent;
@@ -59,6 +60,8 @@ pub enum Benchmark {
     Exports(exports::Arguments),
     /// Register submissions with a replica and without, and restore from it.
     Replica(replica::Arguments),
+    /// Draft the training-data summary of a model that used a large release.
+    Summary(summary::Arguments),
 }
 
 impl Benchmark {
@@ -69,6 +72,7 @@ impl Benchmark {
             Self::Matter(arguments) => matter::run(&arguments, output),
             Self::Exports(arguments) => exports::run(&arguments, output),
             Self::Replica(arguments) => replica::run(&arguments, output),
+            Self::Summary(arguments) => summary::run(&arguments, output),
         }
     }
 }

@@ -3,7 +3,9 @@
 use attestry_api::releases::{
     ReleaseInfo, ReleaseRequest,
     agreements::{AgreementInfo, AgreementRequest, AgreementSet},
-    uses::{LineageInfo, RunQuestion, UseInfo},
+    uses::{
+        LineageInfo, RunQuestion, SignedTotals, TotalsQuestion, UseCheck, UseInfo, UseQuestion,
+    },
 };
 use attestry_platform::limits::USES_MAX;
 use attestry_proof::{
@@ -214,6 +216,30 @@ impl Client {
             }
             all.extend(page);
         }
+    }
+
+    /// What the signer of a usage record has to know; `None` if the service is too old to tell.
+    ///
+    /// # Errors
+    /// A [`Failure`] if this key may not record the use.
+    #[doc(hidden)]
+    pub async fn check_use(&self, question: &UseQuestion) -> Result<Option<UseCheck>, Failure> {
+        match self.send_json(Method::POST, "/api/v1/use-checks", question).await {
+            Err(failure) if failure.status() == Some(StatusCode::NOT_FOUND) => Ok(None),
+            check => check.map(Some),
+        }
+    }
+
+    /// The totals for a training-data summary. Their signature is not verified.
+    ///
+    /// # Errors
+    /// A [`Failure`] if there is no such model or release for this key.
+    #[doc(hidden)]
+    pub async fn training_totals(
+        &self,
+        question: &TotalsQuestion,
+    ) -> Result<SignedTotals, Failure> {
+        self.send_json(Method::POST, "/api/v1/training-totals", question).await
     }
 
     /// Every run that the caller may see, newest first.

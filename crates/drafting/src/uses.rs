@@ -1,8 +1,8 @@
-//! The list of submissions in a usage record.
+//! What a usage record says: its submissions, its date, and the clauses that it cannot affirm.
 
 use attestry_proof::payload::{
-    consumer::{MAX_NAMED, UsedMembers},
-    fields::SubmissionId,
+    consumer::{MAX_NAMED, RunKind, UsedMembers},
+    fields::{SubmissionId, Timestamp},
     text::ValueError,
 };
 
@@ -47,5 +47,85 @@ pub fn named_members(text: &str) -> Result<UsedMembers, NamedError> {
         0 => Err(NamedError::Nothing),
         found if found > MAX_NAMED => Err(NamedError::TooMany { found }),
         _ => Ok(UsedMembers::Only(named)),
+    }
+}
+
+/// The clause that the release was used for its purpose.
+#[doc(hidden)]
+pub const PURPOSE_CLAUSE: &str = "purpose";
+/// The clause that recalled submissions had been removed.
+#[doc(hidden)]
+pub const RECALLS_CLAUSE: &str = "current";
+/// How far the clocks of a lab and of the service may differ.
+const CLOCK_SKEW_S: i64 = 300;
+
+/// Why a release cannot have been used at a time.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ImpossibleDate {
+    /// It has not come yet.
+    #[error("it is in the future")]
+    Future,
+    /// The release was created later, at this time.
+    #[error("the release was only created at {0}")]
+    BeforeRelease(Timestamp),
+}
+
+/// Checks the time of a use against that of the release's creation.
+///
+/// # Errors
+/// [`ImpossibleDate`].
+#[doc(hidden)]
+pub fn check_date(
+    used_at: Timestamp,
+    created_at: Timestamp,
+    now: Timestamp,
+) -> Result<(), ImpossibleDate> {
+    if used_at.unix_seconds() > now.unix_seconds() + CLOCK_SKEW_S {
+        Err(ImpossibleDate::Future)
+    } else if used_at.unix_seconds() < created_at.unix_seconds() - CLOCK_SKEW_S {
+        Err(ImpossibleDate::BeforeRelease(created_at))
+    } else {
+        Ok(())
+    }
+}
+
+/// What is known against the clauses of a usage record.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct Departures<'a> {
+    /// What the release is for.
+    pub purpose: &'a str,
+    /// What the run did.
+    pub kind: RunKind,
+    /// How many of the listed submissions were restricted at the time of use.
+    pub restricted: u64,
+    /// Whether the lab says that the run included such work.
+    pub included_recalled: bool,
+}
+
+impl Departures<'_> {
+    /// The clauses that the record contradicts, each with the text of its exception.
+    #[must_use]
+    pub fn exceptions(self) -> Vec<(&'static str, String)> {
+        let Self { purpose, kind, restricted, included_recalled } = self;
+        let mut exceptions = Vec::new();
+        if purpose != kind.as_str() {
+            exceptions.push((
+                PURPOSE_CLAUSE,
+                format!("The release is for {purpose}, but was used for {kind}."),
+            ));
+        }
+        if restricted > 0 {
+            let text = format!(
+                "{restricted} of the submissions used had been suspended, recalled or superseded."
+            );
+            exceptions.push((RECALLS_CLAUSE, text));
+        } else if included_recalled {
+            let text =
+                "The run included submissions that had been suspended, recalled or superseded.";
+            exceptions.push((RECALLS_CLAUSE, text.to_owned()));
+        }
+        exceptions
     }
 }

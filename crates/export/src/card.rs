@@ -8,7 +8,11 @@ use std::{
 use attestry_proof::{
     cose::{SignedStatement, Subject},
     payload::{
-        Payload, effort::Effort, release::Release, status::SubmissionStatus, withdrawal::Purpose,
+        Payload,
+        effort::{Effort, OnTheJob},
+        release::Release,
+        status::SubmissionStatus,
+        withdrawal::Purpose,
     },
     release::{Facts, FactsAttachments, MemberOpenings},
 };
@@ -45,7 +49,14 @@ pub struct Card {
     efforts: HashMap<Uuid, (String, u64)>,
     /// Submissions with a fact that only the service signed.
     vouched: HashSet<Uuid>,
+    /// Whether each submission was done on the job, as its contractor stated it last.
+    on_the_job: HashMap<Uuid, OnTheJob>,
 }
+
+/// What a release does not say about its submissions.
+pub(crate) const UNKNOWN: &str = "Unknown: a release does not say how its files were redacted or reviewed, or whether they contain \
+    personal data, third-party content or the output of a generative model. `attestry summary` gives totals of what contractors \
+    declared.";
 
 impl Card {
     /// Counts a submission and its files.
@@ -69,7 +80,8 @@ impl Card {
         let payload = payload.map(|bytes| Payload::read(bytes, header.content_type.is_sealed()));
         match (payload, header.subject) {
             (Some(Ok(ref payload @ Payload::Effort(ref said))), Subject::Submission(id)) => {
-                let Effort { occupation, minutes, .. } = said.body();
+                let Effort { occupation, minutes, on_the_job, .. } = said.body();
+                self.on_the_job.insert(id, *on_the_job);
                 let occupation = format!("{} {}", occupation.code, occupation.title);
                 self.efforts.insert(id, (occupation, u64::from(*minutes)));
                 self.origins.places.insert(said.envelope().signer.jurisdiction.to_string());
@@ -94,7 +106,8 @@ impl Card {
         if signed.by_contractor.is_none() && joint.is_none() {
             self.vouched.insert(submission);
         }
-        if let Facts::Effort { occupation, minutes, .. } = signed.facts {
+        if let Facts::Effort { occupation, minutes, on_the_job, .. } = signed.facts {
+            self.on_the_job.insert(submission, on_the_job);
             let occupation = format!("{occupation} {}", occupation.major_group());
             self.efforts.insert(submission, (occupation, u64::from(minutes)));
         }
@@ -120,6 +133,28 @@ impl Card {
         occupations
     }
 
+    /// What this copy is, in a sentence.
+    pub(crate) fn description(&self, release: &Release) -> String {
+        let Release { count, program, purpose, .. } = release;
+        format!(
+            "Submissions in this copy: {} of {count}, each a task request with a deliverable. Occupations: {}. Released by the \
+             program {program} for {purpose}.",
+            self.submissions,
+            self.occupations().len()
+        )
+    }
+
+    /// What the contractors signed about the origin of the work.
+    pub(crate) fn collection(&self) -> String {
+        let signed = |answer| self.on_the_job.values().filter(|it| **it == answer).count() as u64;
+        let (yes, no) = (signed(OnTheJob::Yes), signed(OnTheJob::No));
+        format!(
+            "Contractors submitted the work, and declared whether it was done on the job. Submissions that were: {yes}. \
+             Submissions that were not: {no}. Without a declaration: {}.",
+            self.submissions.saturating_sub(yes + no)
+        )
+    }
+
     /// The page, in Markdown.
     #[must_use]
     pub fn to_markdown(&self) -> String {
@@ -141,6 +176,7 @@ impl Card {
             self.files,
             self.bytes
         );
+        let _ = write!(page, "\n## Origin\n\n{}\n\n{UNKNOWN}\n", self.collection());
         self.write_purposes(&mut page, *purpose);
         page.push_str(
             "\n## Occupations\n\n| occupation | submissions | hours |\n| --- | ---: | ---: |\n",
@@ -172,7 +208,8 @@ impl Card {
              \x20   attestry-verify . --trust log.policy\n\n\
              Submissions can be suspended or recalled: export the release again before each use. Stop using \
              suspended submissions and preserve them; delete recalled submissions (`attestry purge`). An attestation proves \
-             what a contractor signed, not that it is true. The figures above come from the files and the attestations.\n"
+             what a contractor signed, not that it is true. The figures above come from the files and the attestations; \
+             this card itself is not signed.\n"
         );
         page
     }
@@ -218,7 +255,7 @@ impl Card {
 }
 
 /// Text in a cell of a Markdown table.
-fn cell(text: &str) -> String {
+pub(crate) fn cell(text: &str) -> String {
     text.chars()
         .flat_map(|letter| match letter {
             '|' | '\\' | '<' | '[' | '`' | '*' | '_' => vec!['\\', letter],

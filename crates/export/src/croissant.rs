@@ -14,7 +14,7 @@ use attestry_proof::{
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use super::card::Card;
+use super::card::{Card, UNKNOWN};
 
 const CROISSANT: &str = "http://mlcommons.org/croissant/1.1";
 const RAI: &str = "http://mlcommons.org/croissant/RAI/1.0";
@@ -62,31 +62,20 @@ pub fn file_row(path: &str, submission: Uuid, role: Role, file: &FileRecord) -> 
 
 fn document(card: &Card, distribution: Vec<Value>, record_sets: Vec<Value>) -> Option<Vec<u8>> {
     let release = card.release.as_ref()?;
-    let Release { name, program, version, purpose, created_at, .. } = release;
-    let description = format!(
-        "{} real work samples from {} occupations, each with its task request, released by the \
-         program {program} for {purpose}.",
-        card.submissions,
-        card.occupations().len()
-    );
+    let Release { name, version, purpose, created_at, .. } = release;
     let document = json!({
         "@context": context(),
         "@type": "sc:Dataset",
         "conformsTo": [CROISSANT, RAI],
         "name": name.as_str(),
-        "description": description,
+        "description": card.description(release),
         "version": version.as_str(),
         "datePublished": created_at.to_string(),
         "isLiveDataset": false,
         "distribution": distribution,
         "recordSet": record_sets,
-        "rai:dataCollection": "Contractors submitted work that they had done on the job: a task \
-            request and its deliverable. Each signed attestations on ownership, NDAs, redaction and \
-            effort.",
-        "rai:dataCollectionType": ["Manual Human Curator"],
-        "rai:dataPreprocessingProtocol": ["Contractors redacted confidential information and \
-            personal data before submitting. Independent reviewers checked the redaction, and a \
-            written policy decided clearance."],
+        "rai:dataCollection": card.collection(),
+        "rai:dataPreprocessingProtocol": [UNKNOWN],
         "rai:dataUseCases": [purpose.as_str()],
         "rai:dataLimitations": ["An attestation proves what a contractor signed, not that it is true."],
         "rai:dataReleaseMaintenancePlan": "Submissions can be suspended or recalled: export the \

@@ -34,6 +34,8 @@ mod report;
 pub mod response;
 #[cfg(test)]
 mod samples;
+#[doc(hidden)]
+pub mod summary;
 pub mod timeline;
 pub mod verifier;
 

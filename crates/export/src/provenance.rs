@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use attestry_proof::payload::{envelope::Period, release::Release, withdrawal::Purpose};
 use serde_json::{Value, json};
 
-use super::card::Card;
+use super::card::{Card, UNKNOWN};
 
 /// Version of the standards.
 const VERSION: &str = "1.0.0";
@@ -52,31 +52,26 @@ pub fn provenance(card: &Card) -> Option<Vec<u8>> {
     let release = card.release.as_ref()?;
     let document = json!({
         "source": source(card, release),
-        "provenance": origin(&card.origins, release),
+        "provenance": origin(card, release),
         "use": { "intended-purpose": [intended_purpose(release.purpose)] },
     });
     serde_json::to_vec_pretty(&document).ok()
 }
 
 fn source(card: &Card, release: &Release) -> Value {
-    let Release { name, program, version, .. } = release;
-    let (submissions, occupations) = (card.submissions, card.occupations().len());
+    let Release { name, version, .. } = release;
     json!({
         "version": VERSION,
         "title": format!("{name} {version}"),
         "id": format!("urn:uuid:{}", release.release),
         // The log's name is all that a release says of whoever made it.
         "issuer": [{ "name": card.origins.log }],
-        "description": format!(
-            "{submissions} real work samples from {occupations} occupations, each with its task \
-             request, released by the program {program}. Contractors signed attestations on \
-             ownership, NDAs, redaction and effort. `members.jsonl` lists every submission, and \
-             `attestry-verify` verifies each file."
-        ),
+        "description": card.description(release),
     })
 }
 
-fn origin(origins: &Origins, release: &Release) -> Value {
+fn origin(card: &Card, release: &Release) -> Value {
+    let origins = &card.origins;
     let mut places: Vec<Value> = origins.places.iter().map(|place| location(place)).collect();
     if places.is_empty() {
         places.push(location(NOWHERE));
@@ -87,9 +82,7 @@ fn origin(origins: &Origins, release: &Release) -> Value {
         "generation-method": [{
             "code": "other-na",
             "system": METHODS,
-            "description": "Contractors submitted work that they had done on the job, with \
-                confidential information and personal data redacted. Independent reviewers checked \
-                the redaction, and a written policy decided clearance.",
+            "description": format!("{} {UNKNOWN}", card.collection()),
         }],
         "format": origins.formats,
     });

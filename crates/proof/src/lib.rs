@@ -27,3 +27,5 @@ pub mod release;
 pub mod size;
 #[doc(hidden)]
 pub mod status_proof;
+#[doc(hidden)]
+pub mod totals;

@@ -186,19 +186,26 @@ class Client:
         *,
         run: str,
         model: str,
-        kind: Literal["evaluation", "training"] = "evaluation",
+        kind: Literal["evaluation", "training"] | None = None,
         submissions: Iterable[str] | None = None,
         results: _Path | None = None,
         out: _Path | None = None,
+        at: str | None = None,
+        included_recalled: bool = False,
     ) -> Use:
         """Signs that a run used a release, or only `submissions` of it (consumers). Repeating it records nothing new.
+
+        `kind` defaults to what the release is for, and `at`, such as "2026-01-31T09:30:00Z", to now. Pass
+        `included_recalled` if the run included work that was already suspended or recalled; the record also says so if
+        `submissions` has any.
 
         Only the hash of the file `results` is sent. `out` receives the statement, its payload and its receipt.
         Keep the payload: repeating the call restores only the other two.
         """
         only = None if submissions is None else _each(submissions)
         paths = {"results": expand_optional(results), "out": expand_optional(out)}
-        usage = {"run": run, "model": model, "kind": kind, "submissions": only, **paths}
+        details = {"kind": kind, "submissions": only, "at": at, "included_recalled": included_recalled}
+        usage = {"run": run, "model": model, **details, **paths}
         return cast(Use, self._run(lambda member: member.record_use(program, version, usage)))
 
     def _run(self, work: Callable[[_native.Member], str]) -> dict[str, Any]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import copy
-import hashlib
 import json
 import operator
 from collections.abc import Iterable, Iterator
@@ -121,9 +120,9 @@ class Dataset:
         return [pair for position in positions if position is not None and (pair := self._get_or_skip(position))]
 
     def __getstate__(self) -> dict[str, Any]:
-        # `datasets` caches by a hash of the pickled state, which must therefore change with each recall.
-        current = self._current()
-        version = hashlib.sha256(json.dumps([current.summary["release"], current.order]).encode()).hexdigest()
+        # `datasets` caches by a hash of the pickled state, which must change with each recall or withdrawn purpose.
+        summary = self._current().summary
+        version = [summary["release"]["release"], summary["permissions"]]
         return {**self.__dict__, "_snapshot": None, "_found": {}, "_version": version}
 
     def __repr__(self) -> str:

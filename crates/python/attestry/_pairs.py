@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from . import _native
-from ._findings import Finding
+from ._findings import AttestryError, Finding
 from ._paths import PathLike
 from ._source import OnDamage, Source, not_verified
 from ._types import Pair, ReleaseStatement
@@ -91,7 +91,15 @@ class Pairs(Iterator[Pair]):
         # The copy verifies the tasks that were read ahead again: they may be recalled by then.
         ignored = self._ignored.union(self._native.ignored() if self._native else ())
         state: dict[str, Any] = {"_native": None, "_ready": deque(), "_is_cut_short": False, "_ignored": ignored}
-        return {**self.__dict__, **state, "findings": list(self.findings)}
+        return {**self.__dict__, **state, "findings": list(self.findings), "_version": self._permissions()}
+
+    def _permissions(self) -> str:
+        """Changes with each recall or withdrawn purpose, because `datasets` caches by a hash of the pickled state."""
+        try:
+            return str(json.loads(self._source.open(_native.open_index).summary())["permissions"])
+        except AttestryError as error:
+            # The copy raises this when it is read.
+            return str(error)
 
     def _open(self, after: str | None) -> _native.Pairs:
         if self._native:

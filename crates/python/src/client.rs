@@ -14,7 +14,7 @@ use attestry_sdk::{
     signing::SigningOptions,
     submit::{Submission, submit},
     sync::sync,
-    uses::{RecordedUse, Run, RunKind, named_members, record_use},
+    uses::{RecordedUse, Run, RunKind, kind_of_release, named_members, record_use},
 };
 use pyo3::{create_exception, exceptions::PyException, prelude::*};
 use serde_json::{Value, json};
@@ -160,7 +160,9 @@ struct Work {
 struct Usage {
     run: String,
     model: String,
-    kind: String,
+    kind: Option<String>,
+    at: Option<String>,
+    included_recalled: bool,
     submissions: Option<Vec<String>>,
     results: Option<PathBuf>,
     out: Option<PathBuf>,
@@ -327,8 +329,15 @@ impl Member {
         usage: Usage,
     ) -> PyResult<String> {
         self.connected(py, async move |client, progress| {
-            let kind = valid(RunKind::parse(&usage.kind), &usage.kind, "evaluation or training")?;
+            let kind = match &usage.kind {
+                Some(kind) => valid(RunKind::parse(kind), kind, "evaluation or training")?,
+                None => progress.cancellable(kind_of_release(client, &program, &version)).await?,
+            };
             let mut run = Run::new(&usage.run, kind, &usage.model);
+            let time =
+                |at: &String| valid(at.parse().ok(), at, "a time such as 2026-01-31T09:30:00Z");
+            run.used_at = usage.at.as_ref().map(time).transpose()?;
+            run.included_recalled = usage.included_recalled;
             run.results = usage.results.as_deref();
             if let Some(ids) = &usage.submissions {
                 run.members = named_members(&ids.join("\n"))

@@ -98,6 +98,7 @@ impl Index {
         to_json(&json!({
             "release": self.0.pairs().release(),
             "positions": self.0.positions(),
+            "permissions": self.0.permissions().to_hex(),
             "findings": self.0.findings(),
             "is_cut_short": self.0.is_cut_short(),
         }))

@@ -1,6 +1,6 @@
 //! What the scoring harness asks of the rubric parser, the leak check and the verifier.
 
-use std::{collections::BTreeMap, fs, io::BufReader, path::PathBuf};
+use std::{collections::BTreeMap, fs, path::PathBuf};
 
 use attestry_proof::{
     cose::SignedStatement,
@@ -9,7 +9,7 @@ use attestry_proof::{
     size::LeafIndex,
 };
 use attestry_task::leaks::Sequences;
-use attestry_verify::follow::Follower;
+use attestry_verify::release::read_status;
 use pyo3::prelude::*;
 
 use crate::{to_json, unusable};
@@ -46,7 +46,8 @@ pub(crate) fn release_statement(statement: &[u8], leaf: String) -> Option<String
     to_json(release.body()).ok().filter(|_| statement.leaf_hash().to_hex() == leaf)
 }
 
-/// The size of a state file, the tasks of an evaluation release that it recalls or suspends, and the keys that have ended.
+/// The size of a state file or a log export, the tasks of an evaluation release that it recalls or suspends, the keys that have
+/// ended, and whether it is an export.
 #[pyfunction]
 pub(crate) fn unavailable(
     py: Python<'_>,
@@ -60,10 +61,8 @@ pub(crate) fn unavailable(
         let named =
             |error: &dyn std::fmt::Display| unusable(format_args!("{}: {error}", state.display()));
         let policy = TrustPolicy::parse_saved(&fs::read(trust)?).map_err(unusable)?;
-        let known =
-            Follower::read(BufReader::new(fs::File::open(&state).map_err(|it| named(&it))?))
-                .map_err(|it| named(&it))?;
-        known.proven(&policy).map_err(|it| named(&it))?;
+        let file = fs::File::open(&state).map_err(|it| named(&it))?;
+        let known = read_status(file, &policy, None, false).map_err(|it| named(&it))?;
         let mut tasks = BTreeMap::new();
         for id in ids {
             let submission = id.parse().map_err(unusable)?;
@@ -80,6 +79,6 @@ pub(crate) fn unavailable(
         let ended = BTreeMap::from_iter(
             known.key_ends().unwrap_or_default().iter().map(|(key, at)| (key.to_string(), at)),
         );
-        to_json(&(known.size().0, tasks, ended))
+        to_json(&(known.size().0, tasks, ended, known.is_export()))
     })
 }

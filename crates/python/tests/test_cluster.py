@@ -178,3 +178,24 @@ def test_the_manual_s_example_runs_in_a_data_loader(lab, method):
     command("withdraw", every[0], "--yes", "--key", "ana.pem")
     wait_until(lambda: lab.sync("log.state")["recalled"] == every[:1])
     assert sorted(run("train.py")) == sorted(every[1:] * 2) and run("load.py") == ["2"]
+
+
+def test_a_use_takes_its_kind_from_the_release_and_a_withdrawn_purpose_changes_every_cache_key(lab):
+    command("release", "create", "main", "--purpose", "training", "--version", "2.0", "--key", "eve.pem")
+    lab.record_use("main", "1.0", run="scores", model="m")
+    lab.record_use("main", "2.0", run="tuning", model="m")
+    assert [use["kind"] for run in ("scores", "tuning") for use in lab.uses(run)] == ["evaluation", "training"]
+    for at, reason in (("2020-01-01T00:00:00Z", "only created at"), ("2099-01-01T00:00:00Z", "in the future")):
+        with pytest.raises(attestry.UnusableInput, match=reason):
+            lab.record_use("main", "2.0", run="misdated", model="m", at=at)
+    assert lab.uses("misdated") == []
+
+    lab.download("main", "1.0", "release")
+    size = lab.sync("log.state")["size"]
+    readers = [read("release", "lab.pem.log", status="log.state") for read in (attestry.Dataset, attestry.pairs)]
+    before, first = [pickle.dumps(it) for it in readers], readers[0][0]
+    assert "training" in first["permitted_purposes"] and [pickle.dumps(it) for it in readers] == before
+    command("withdraw", first["submission"], "--purpose", "training", "--yes", "--key", "ana.pem")
+    wait_until(lambda: lab.sync("log.state")["size"] > size and "training" not in readers[0][0]["permitted_purposes"])
+    assert all(pickle.dumps(it) != old for it, old in zip(readers, before, strict=True))
+    assert len(readers[0]) == 3 and "training" not in next(readers[1])["permitted_purposes"]

@@ -198,6 +198,9 @@ def test_a_recall_stops_a_run_and_every_copy_is_named(lab, cli, monkeypatch):
     text = cli(*check)
     for words in ("judged its own work", "Sandbox: local", "1 of the release's 3", f"Now recalled: {lab.ids[third]}"):
         assert words in text
+    command("sync", "--export", "log.entries", "--key", "consumer.pem")
+    proven = cli(*check[:-1], "log.entries")
+    assert f"Now recalled: {lab.ids[third]}" in proven and "is believed" in text and "is believed" not in proven
 
     shutil.copytree("release", "other")
     with pytest.warns(UserWarning), pytest.raises(attestry.Refused, match='/release"'):

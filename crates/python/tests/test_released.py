@@ -51,6 +51,8 @@ def test_a_function_keeps_its_parameters_and_new_ones_are_optional(name: str) ->
         if it.name != "self"
     }
     positional, keyword = API["functions"][name]["positional"], API["functions"][name]["keyword"]
+    # That default signed training runs as evaluations. The kind now follows from the release.
+    keyword = ["kind=None" if it == "kind='evaluation'" else it for it in keyword]
     assert [shown for shown, it in now.items() if it.kind is it.POSITIONAL_OR_KEYWORD][: len(positional)] == positional
     assert set(keyword) <= now.keys()
     assert all("=" in shown for shown in now.keys() - {*positional, *keyword})

@@ -161,11 +161,20 @@ pub enum Warning {
     EvidenceNotSaved(String),
     /// A purge removed the list of tasks, because it would permit what a lost status forbids.
     TasksRemoved,
+    /// A usage record takes this exception to one of its clauses.
+    UseException(String),
+    /// A usage record says that its run left out this many members of the release.
+    MembersNotUsed(u64),
+    /// The service is too old to say whether the members in a usage record were recalled.
+    RecallsNotChecked,
 }
 
 impl fmt::Display for Warning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::UseException(text) => write!(f, "the record takes an exception, which the program's legal officers will see: {text}"),
+            Self::MembersNotUsed(count) => write!(f, "{count} of the release's submissions may no longer be used. The record says that the run left them out once they were suspended or recalled; if it did not, use --included-recalled"),
+            Self::RecallsNotChecked => f.write_str("this service cannot say whether the run's submissions were recalled; if any was, use --included-recalled"),
             Self::StatusesLost(lost) => crate::sync::describe_lost(lost, f),
             Self::EvidenceNotSaved(reason) => write!(f, "the signed statement of a recall was not saved beside the state file, so the next run tries again: {reason}"),
             Self::TasksRemoved => f.write_str("tasks.jsonl and the other generated documents were removed, because they cannot show a status that the log has lost; export the release again once the operator has repeated it"),

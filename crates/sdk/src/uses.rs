@@ -5,22 +5,27 @@ pub use attestry_proof::payload::consumer::{RunKind, UsedMembers};
 
 use std::path::Path;
 
-use attestry_api::releases::uses::UseInfo;
+use attestry_api::releases::{
+    ReleaseInfo,
+    uses::{UseCheck, UseInfo, UseQuestion},
+};
 use attestry_client::{
     Client,
     failure::{Failure, REFUSED},
 };
+use attestry_drafting::uses::{Departures, RECALLS_CLAUSE, check_date};
 use attestry_platform::keys::Signer as _;
 use attestry_proof::{
     payload::{
         consumer::Use,
         fields::{Digest, SubmissionId, Timestamp},
+        text::Passage,
     },
     size::LeafIndex,
 };
 
 use crate::{
-    Error, Event, Progress,
+    Error, Event, Progress, Warning,
     scan::files::sha256_of,
     signing::{Logged, SigningOptions, receipts::save_logged},
     statements::parse_field,
@@ -42,13 +47,23 @@ pub struct Run<'a> {
     pub members: UsedMembers,
     /// When it used them; now if unset.
     pub used_at: Option<Timestamp>,
+    /// Whether it included submissions that were already suspended, recalled or superseded.
+    pub included_recalled: bool,
 }
 
 impl<'a> Run<'a> {
     /// A run that uses a whole release now.
     #[must_use]
     pub const fn new(name: &'a str, kind: RunKind, model: &'a str) -> Self {
-        Self { name, kind, model, results: None, members: UsedMembers::All, used_at: None }
+        Self {
+            name,
+            kind,
+            model,
+            results: None,
+            members: UsedMembers::All,
+            used_at: None,
+            included_recalled: false,
+        }
     }
 }
 
@@ -72,11 +87,29 @@ impl RecordedUse {
     }
 }
 
-/// Signs that a run used a release. Repeating the call records nothing new, even at the same time. A use for another purpose than the
-/// release permits is signed with an exception to that clause.
+/// The kind of run that a release is for.
 ///
 /// # Errors
-/// An unusable name or results file, or a refusal.
+/// A refusal, or a release for redistribution, which does not say what a run did.
+pub async fn kind_of_release(
+    client: &Client,
+    program: &str,
+    version: &str,
+) -> Result<RunKind, Error> {
+    let purpose = client.release(program, version).await?.purpose;
+    let unknown = || {
+        Failure::usage(format!(
+            "this release is for {purpose}, so give the kind of run: evaluation or training"
+        ))
+    };
+    Ok(RunKind::parse(&purpose).ok_or_else(unknown)?)
+}
+
+/// Signs that a run used a release. Repeating the call records nothing new, even at the same time. A use for another purpose than the
+/// release permits, or of submissions that were already recalled, is signed with an exception to that clause.
+///
+/// # Errors
+/// An unusable name or results file, an impossible date, or a refusal.
 pub async fn record_use(
     client: &Client,
     program: &str,
@@ -102,15 +135,24 @@ pub async fn record_use(
                 results,
                 members: run.members,
             };
+            if let Some(used_at) = run.used_at {
+                let created_at = parse_field("the release", &release.created_at)?;
+                check_date(used_at, created_at, crate::signing::now()?)
+                    .map_err(|error| Failure::usage(format!("the run cannot have been at {used_at}: {error}")))?;
+            }
             if let Some(existing) = find_and_save(client, &body, signing).await? {
+                let admits_recalled = run.included_recalled || signing.exceptions.iter().any(|(clause, _)| clause == RECALLS_CLAUSE);
+                if admits_recalled && !check(client, &release, &body).await?.is_some_and(|it| it.recorded_with_recalled) {
+                    return Err(Failure::refused(format!(
+                        "entry {} already records this run, and does not say that it included recalled work. A record cannot be \
+                         changed, so record the run again under another name",
+                        existing.index
+                    ))
+                    .into());
+                }
                 return Ok(RecordedUse::Existing(existing));
             }
-            let mut exceptions = signing.exceptions.clone();
-            let (purpose, kind) = (release.purpose.as_str(), body.kind.as_str());
-            if purpose != kind && exceptions.iter().all(|(clause, _)| clause != "purpose") {
-                let text = format!("The release is for {purpose}, but was used for {kind}.");
-                exceptions.push(("purpose".to_owned(), parse_field("the exception", &text)?));
-            }
+            let exceptions = exceptions(client, &release, &body, run.included_recalled, signing, progress).await?;
             let logged = match signing.sign_with_exceptions(client, body.clone(), exceptions).await
             {
                 // Another process may have recorded the same use since the first look.
@@ -124,6 +166,49 @@ pub async fn record_use(
             Ok(RecordedUse::New(logged))
         })
         .await
+}
+
+async fn check(
+    client: &Client,
+    release: &ReleaseInfo,
+    body: &Use,
+) -> Result<Option<UseCheck>, Failure> {
+    let question = UseQuestion {
+        program: release.program.clone(),
+        version: release.version.clone(),
+        run: body.run.to_string(),
+        used_at: body.used_at.to_string(),
+        only: body.members.named().iter().map(|id| id.0).collect(),
+    };
+    client.check_use(&question).await
+}
+
+/// The signer's own exceptions, and one for each other clause that the record is known to contradict.
+async fn exceptions(
+    client: &Client,
+    release: &ReleaseInfo,
+    body: &Use,
+    included_recalled: bool,
+    signing: &SigningOptions,
+    progress: &Progress,
+) -> Result<Vec<(String, Passage)>, Failure> {
+    let (check, mut exceptions) = (check(client, release, body).await?, signing.exceptions.clone());
+    let restricted = check.as_ref().map_or(0, |it| it.restricted);
+    let departures =
+        Departures { purpose: &release.purpose, kind: body.kind, restricted, included_recalled };
+    for (clause, text) in departures.exceptions() {
+        if exceptions.iter().all(|(own, _)| own != clause) {
+            exceptions.push((clause.to_owned(), parse_field("the exception", &text)?));
+            progress.emit(Event::Warning(&Warning::UseException(text)));
+        }
+    }
+    match check.map(|it| it.unavailable) {
+        _ if exceptions.iter().any(|(clause, _)| clause == RECALLS_CLAUSE) => {}
+        Some(0) => {}
+        Some(count) => progress.emit(Event::Warning(&Warning::MembersNotUsed(count))),
+        None => progress.emit(Event::Warning(&Warning::RecallsNotChecked)),
+    }
+    Ok(exceptions)
 }
 
 async fn find_and_save(

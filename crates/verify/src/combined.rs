@@ -4,7 +4,7 @@ mod compact;
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{BufRead as _, BufReader, Read as _};
+use std::io::{BufRead as _, BufReader, Read};
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
@@ -87,7 +87,23 @@ pub(crate) type MemberReport = (Report, Vec<(String, StatementVerdict)>);
 /// Judges the inputs of one member.
 pub(crate) type Examine<'a> = &'a (dyn Fn(Inputs) -> Result<MemberReport, InputError> + Sync);
 
-type Archive = ZipArchive<BufReader<File>>;
+/// Where the files of the pack are read from.
+enum Archive {
+    Zip(ZipArchive<BufReader<File>>),
+    Folder(PathBuf),
+}
+
+impl Archive {
+    /// Opens a file that the index lists, and that is therefore known to be in the pack.
+    fn open(&mut self, name: &str) -> Result<Box<dyn Read + '_>, Problem> {
+        Ok(match self {
+            Self::Zip(zip) => Box::new(zip.by_name(name).map_err(|it| unreadable(name, &it))?),
+            Self::Folder(path) => {
+                Box::new(File::open(path.join(name)).map_err(|it| unreadable(name, &it))?)
+            }
+        })
+    }
+}
 
 /// A verdict other than `verified`, its code and its reason.
 struct Problem(Verdict, &'static str, String);
@@ -208,8 +224,13 @@ impl GivenCombined {
     }
 
     fn open(&self) -> Result<Archive, Problem> {
+        if self.path.is_dir() {
+            return Ok(Archive::Folder(self.path.clone()));
+        }
         let file = File::open(&self.path).map_err(|error| unreadable(&self.name, &error))?;
-        ZipArchive::new(BufReader::new(file)).map_err(|error| unreadable(&self.name, &error))
+        ZipArchive::new(BufReader::new(file))
+            .map(Archive::Zip)
+            .map_err(|error| unreadable(&self.name, &error))
     }
 
     /// The index, if it is the service's and names exactly these files and a trusted checkpoint.
@@ -346,7 +367,7 @@ fn proven_load_file(archive: &mut Archive, index: &CombinedIndex) -> Result<Opti
     let Some(listed) = index.files.iter().find(|file| file.path == LOAD_FILE) else {
         return Ok(None);
     };
-    let entry = archive.by_name(LOAD_FILE).map_err(|error| unreadable(LOAD_FILE, &error))?;
+    let entry = archive.open(LOAD_FILE)?;
     let mut reader = BufReader::new(entry.take(listed.size + 1));
     let (mut whole, mut proven) = (ContentHasher::default(), ContentHasher::default());
     let (mut line, mut is_production) = (Vec::new(), None);
@@ -390,7 +411,7 @@ fn read_member(archive: &mut Archive, file: &PackFile) -> Result<Vec<u8>, Proble
     if file.size > MEMBER_BYTES_MAX {
         return Err(unreadable(path, &format!("it is larger than {MEMBER_BYTES_MAX} bytes")));
     }
-    let entry = archive.by_name(path).map_err(|error| unreadable(path, &error))?;
+    let entry = archive.open(path)?;
     let mut bytes = Vec::new();
     entry.take(file.size + 1).read_to_end(&mut bytes).map_err(|error| unreadable(path, &error))?;
     match Digest(Hash::of(&bytes)) {
@@ -421,13 +442,12 @@ impl CombinedReport {
 
     /// What the verdict line says about completeness.
     pub(crate) fn completeness(&self) -> String {
-        let each = match self.complete_up_to {
+        match self.complete_up_to {
             Some(last) => format!(
                 "each submission is complete up to entry {last}; the log cannot rule out other holds or cases"
             ),
             None if self.submissions == 0 => "the pack has no submissions".to_owned(),
             None => "completeness was not checked; use --status with a current state file".into(),
-        };
-        format!("{each}; which submissions belong in the pack rests on the service's word")
+        }
     }
 }

@@ -149,6 +149,8 @@ pub struct Follower {
     unread: BTreeSet<u64>,
     /// Verified statuses that a restore lost, and that the successor has not answered.
     lost: BTreeMap<Uuid, Vec<RetainedStatus>>,
+    /// Whether it was built from an export of the entries, and not read from a state file.
+    is_export: bool,
 }
 
 /// The same as it is kept.
@@ -236,6 +238,7 @@ impl Follower {
             subjects: Some(Subjects::new()),
             unread: BTreeSet::new(),
             lost: BTreeMap::new(),
+            is_export: false,
         }
     }
 
@@ -263,6 +266,13 @@ impl Follower {
     #[must_use]
     pub fn positions_about(&self, subject: Uuid) -> Option<Vec<u64>> {
         Some(self.entries_about(subject)?.iter().map(|entry| entry.index).collect())
+    }
+
+    /// Whether everything in it was just checked against the log's checkpoint, because it comes from an export.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn is_export(&self) -> bool {
+        self.is_export
     }
 
     pub(crate) const fn current_at(&self) -> Option<i64> {
@@ -365,6 +375,7 @@ impl Follower {
             subjects,
             unread,
             lost,
+            is_export: false,
         })
     }
 

@@ -15,6 +15,7 @@ mod age;
 mod arguments;
 mod caveats;
 mod checkpoints;
+mod checks;
 mod combined;
 mod completeness;
 mod consistency;
@@ -47,6 +48,7 @@ mod status_proofs;
 mod successions;
 mod text;
 mod times;
+mod totals;
 pub mod verdict;
 mod verifier;
 

@@ -12,6 +12,7 @@ use attestry_proof::size::{LeafIndex, TreeSize};
 use serde::{Serialize, Serializer};
 
 use crate::checkpoints::Judged;
+use crate::checks::{Basis, Check, LogInput};
 use crate::combined::CombinedReport;
 use crate::completeness::Completeness;
 use crate::files::Comparison;
@@ -94,9 +95,13 @@ pub struct Report {
     /// PDFs whose attached statements were judged. Their pages were not.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) pdfs: Vec<String>,
-    /// Whether `--status` was given without a pack or release.
+    /// The signed totals of training-data summaries.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) training_totals: Vec<crate::totals::TotalsReport>,
     #[serde(skip)]
-    pub(crate) is_status_unused: bool,
+    pub(crate) log: Option<LogInput>,
+    /// What the verdict rests on.
+    pub(crate) checks: Vec<Check>,
     /// Whether a combined pack says that it lacks submissions which could not be read.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) lacks_submissions: bool,
@@ -243,7 +248,9 @@ impl UnmatchedKind {
             Self::Proof => "a proof that matches none of the statements",
             Self::Receipt => "a receipt without a statement of the same name next to it",
             Self::Malformed => "damaged, or not what its name indicates",
-            Self::Unpacked => "the index of an extracted audit pack: verify the archive itself",
+            Self::Unpacked => {
+                "the index of an audit pack: verify the archive itself, or the folder that it was extracted to"
+            }
             Self::Release => {
                 "a release statement whose files were not checked: pass the directory that \
                  contains statements/"
@@ -284,7 +291,9 @@ impl Report {
             ignored: Vec::new(),
             completeness: Vec::new(),
             pdfs: Vec::new(),
-            is_status_unused: false,
+            training_totals: Vec::new(),
+            log: None,
+            checks: Vec::new(),
             list_all: false,
         }
     }
@@ -312,19 +321,9 @@ impl Report {
 
     /// Decides, by what is in the report now: for whoever looked further into a pack.
     pub fn decide(&mut self) {
-        let other_problems = self.forks.len()
-            + self.forked_entries.len()
-            + self.unmatched.len()
-            + self.status_proofs.iter().filter(|proof| proof.verdict != Verdict::Verified).count()
-            + usize::from(self.status_age.as_ref().is_some_and(|age| age.too_old))
-            + self.checkpoints.iter().filter(|checkpoint| !checkpoint.trusted).count()
-            + self.openings.iter().filter(|opened| opened.verdict != Verdict::Verified).count()
-            + self.packs.iter().filter(|pack| pack.verdict != Verdict::Verified).count()
-            + self.combined_packs.iter().filter(|pack| pack.verdict != Verdict::Verified).count()
-            + self.releases.iter().filter(|it| it.verdict != Verdict::Verified).count()
-            + self.files.iter().filter(|files| files.verdict != Verdict::Verified).count();
-        self.summary.other_problems = other_problems;
-        self.verified = self.summary.verified == self.summary.statements && other_problems == 0;
+        self.checks = crate::checks::of(self);
+        self.summary.other_problems = self.checks.iter().filter(|it| it.is_other_problem()).count();
+        self.verified = self.checks.iter().all(|it| it.basis != Basis::Failed);
     }
 
     /// 0 if everything is verified, else 1.

@@ -6,7 +6,7 @@ use std::hash::{BuildHasher as _, RandomState};
 use std::io::{self, Read as _};
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use attestry_proof::cose::key::{MAX_COSE_KEY_BYTES, MAX_KEY_SET_KEYS, parse_key_set};
 use attestry_proof::cose::{ContentType, SignedStatement};
@@ -18,6 +18,7 @@ use attestry_timestamp::{Certificate, PINS_BYTES_MAX};
 
 use crate::arguments::{Arguments, InputError};
 use crate::checkpoints::Judged;
+use crate::checks::LogInput;
 use crate::combined::GivenCombined;
 use crate::completeness;
 use crate::consistency::ConsistencyProofs;
@@ -32,7 +33,9 @@ use crate::receipts::consistency_receipt;
 use crate::release::cache::{MAX_CACHE_BYTES, Memory};
 use crate::release::next_step::INTERRUPTED_REASON;
 use crate::release::sharing::Version;
-use crate::release::{Handling, Options, Progress, ReleaseFolder, StatusError, read_status};
+use crate::release::{
+    Handling, Options, Progress, ReleaseFolder, StatusError, omitted_statuses, read_status,
+};
 use crate::report::{
     CheckpointReport, FilesReport, KeysFrom, OpeningsReport, Report, StatementReport, Unmatched,
     UnmatchedKind, places,
@@ -175,6 +178,7 @@ fn run_unzipped(
     let mut report = judge_all(&arguments, handling, progress, replay)?;
     report.ignored.extend(handling.ignored());
     copies.iter().for_each(|copy| copy.rename_in(&mut report));
+    report.decide();
     Ok(report)
 }
 
@@ -192,26 +196,12 @@ fn judge_all(
         return Err(InputError::CacheOfSeveral { found: folders.len() });
     }
     require_proof_with_files(&folders, &arguments.released)?;
-    let options = Options {
-        jobs: arguments.jobs.unwrap_or_else(pool::all_cores),
-        as_of: arguments.as_of,
-        followed: followed.as_ref(),
-        sample: arguments.sample,
-        skip_attestations: arguments.no_attestations,
-        handling,
-    };
+    let jobs = arguments.jobs.unwrap_or_else(pool::all_cores);
     let named = || statements.iter().map(|(name, verdict)| (name.as_str(), verdict));
-    for folder in &folders {
-        if let Some(followed) = &followed {
-            require_followed(arguments, folder, named(), followed)?;
-        }
-        let (release, facts) = match arguments.released.as_slice() {
-            [] => folder.judge(&verifier, named(), options, memory.as_mut(), progress),
-            files => (folder.judge_files(files, named(), options), None),
-        };
-        report.releases.push(release);
-        report.release_facts.extend(facts);
+    for (folder, followed) in folders.iter().filter_map(|it| Some((it, followed.as_ref()?))) {
+        require_followed(arguments, folder, named(), followed)?;
     }
+    let in_combined = Mutex::new(Vec::new());
     let finish_packs = |report: &mut Report, verifier: &Verifier| {
         report.packs.iter_mut().filter(|pack| pack.verdict == Verdict::Verified).for_each(replay);
         let judge = |pack: &mut PackReport| completeness::judge(pack, followed.as_ref(), verifier);
@@ -230,25 +220,51 @@ fn judge_all(
                 examine_inputs(inputs, Vec::new(), trust, (false, one))?;
             finish_packs(&mut report, &verifier);
             report.decide();
+            if !folders.is_empty() {
+                let changes = statements.iter().map(|(_, it)| it).filter(|it| changes_status(it));
+                in_combined.lock().unwrap_or_else(PoisonError::into_inner).extend(changes.cloned());
+            }
             Ok((report, statements))
         };
         for pack in &combined {
             let (found, statuses) =
-                pack.judge((&verifier, followed.as_ref()), &member, (options.jobs, progress));
+                pack.judge((&verifier, followed.as_ref()), &member, (jobs, progress));
             report.pack_statuses.extend(statuses);
             report.summary.withdrawals += found.withdrawals;
             report.combined_packs.push(found);
             report.lacks_submissions |= pack.lacks_submissions();
         }
     }
+    let in_combined = in_combined.into_inner().unwrap_or_else(PoisonError::into_inner);
+    let changes = named().filter(|(_, it)| changes_status(it));
+    let changes = Vec::from_iter(changes.chain(in_combined.iter().map(|it| ("", it))));
+    let options = Options {
+        jobs,
+        as_of: arguments.as_of,
+        followed: followed.as_ref(),
+        sample: arguments.sample,
+        skip_attestations: arguments.no_attestations,
+        handling,
+        changes: &changes,
+    };
+    for folder in &folders {
+        let (release, facts) = match arguments.released.as_slice() {
+            [] => folder.judge(&verifier, named(), options, memory.as_mut(), progress),
+            files => (folder.judge_files(files, &verifier, named(), options), None),
+        };
+        report.releases.push(release);
+        report.release_facts.extend(facts);
+    }
     if progress.is_cancelled() {
         return Err(cancelled(&arguments.paths.first().cloned().unwrap_or_default()));
     }
-    report.is_status_unused = followed.is_some()
-        && folders.is_empty()
-        && report.packs.is_empty()
-        && combined.is_empty()
-        && report.status_proofs.is_empty();
+    report.log = followed.as_ref().zip(arguments.status.as_ref()).map(|(log, file)| LogInput {
+        file: file.display().to_string(),
+        is_export: log.is_export(),
+        is_used: folders.len() + report.packs.len() + combined.len() + report.status_proofs.len()
+            > 0,
+        omitted: omitted_statuses(log, changes.iter().map(|(_, it)| *it)),
+    });
     report.status_date = crate::age::StatusDate::of(&report, followed.as_ref(), &statements);
     let not_read = releases_not_read(&arguments.paths, &report.unindexed, &folders, named());
     report.unmatched.extend(not_read);
@@ -257,6 +273,10 @@ fn judge_all(
         write_cache(path, &memory.into_cache().to_bytes())?;
     }
     Ok(report)
+}
+
+fn changes_status(verdict: &StatementVerdict) -> bool {
+    matches!(verdict.event, Some(Event::Status(..) | Event::Withdrawn(_)))
 }
 
 /// Whoever expects a release is not answered about a proof for some files, nor the other way round.
@@ -327,6 +347,7 @@ fn examine_inputs(
         return Err(InputError::NoStatement);
     }
     let claims = crate::status_proofs::take_claims(&mut inputs.statements);
+    let totals = crate::totals::take_totals(&mut inputs.statements);
     let summaries = list_all || inputs.statements.len() <= SUMMARIES_MAX;
     let pairing = pair(&inputs, summaries, jobs);
     let mut verifier = Verifier::new(policy.following(&successions::among(&pairing.evidence)));
@@ -364,6 +385,7 @@ fn examine_inputs(
         openings: inputs.openings.iter().map(|it| committed(it, &inputs, &verdicts)).collect(),
         packs: judge_packs(&inputs, (&verifier, pins.as_deref()), &verdicts),
         status_proofs: claims.into_iter().map(|it| it.judge(&verifier, &verdicts)).collect(),
+        training_totals: totals.into_iter().map(|it| it.judge(&verifier)).collect(),
         files: compare_files(&inputs.openings, jobs)?,
         unmatched: unmatched(&inputs, &pairing, &verdicts),
         list_all,

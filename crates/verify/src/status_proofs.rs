@@ -53,16 +53,20 @@ pub struct StatusProofReport {
     pub claim: StatusClaim,
 }
 
+/// Whether a statement may have the content type of the service's signed claims. Parsing each of a large pack's statements
+/// twice would be slow.
+pub(crate) fn may_be_claim(item: &Item) -> bool {
+    const TYPE: &[u8] = b".pack+json";
+    let head = &item.bytes[..item.bytes.len().min(HEADER_BYTES)];
+    head.split(|byte| *byte == TYPE[0]).any(|it| it.starts_with(&TYPE[1..]))
+}
+
 /// Removes the claims from the statements: they are in no log.
 pub(crate) fn take_claims(statements: &mut Vec<Item>) -> Vec<GivenClaim> {
-    const TYPE: &[u8] = b".pack+json";
     let mut claims = Vec::new();
     statements.retain(|item| {
-        // Parsing each of a large pack's statements twice would be slow.
-        let head = &item.bytes[..item.bytes.len().min(HEADER_BYTES)];
-        let may_be_one = head.split(|byte| *byte == TYPE[0]).any(|it| it.starts_with(&TYPE[1..]));
         let Some((claim, payload, signature)) =
-            may_be_one.then(|| StatusClaim::in_statement(&item.bytes)).flatten()
+            may_be_claim(item).then(|| StatusClaim::in_statement(&item.bytes)).flatten()
         else {
             return true;
         };

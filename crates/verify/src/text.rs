@@ -2,11 +2,12 @@
 
 use std::fmt::Write as _;
 
+use crate::checks::{Basis, Check, Source};
 use crate::combined::CombinedReport;
 use crate::history::Unlinked;
 use crate::packs::PackReport;
 use crate::release::next_step::{EXPORT_AGAIN, next_step};
-use crate::release::{FactsReport, ReleaseReport, StatusReport};
+use crate::release::{ReleaseReport, StatusReport};
 use crate::report::{
     CheckpointReport, FilesReport, KeysFrom, OpeningsReport, Report, StatementReport,
 };
@@ -39,12 +40,7 @@ impl Report {
         text.counts(self);
         text.log(self);
         text.all_openings(&self.openings);
-        for pack in &self.packs {
-            text.pack(pack);
-            if let Some(found) = self.completeness.iter().find(|it| it.file == pack.file) {
-                text.detail(&found.summary);
-            }
-        }
+        self.packs.iter().for_each(|pack| text.pack(pack));
         self.combined_packs.iter().for_each(|pack| text.combined(pack));
         for proof in &self.status_proofs {
             let verdict = text.verdict(proof.verdict);
@@ -61,19 +57,7 @@ impl Report {
                 ));
             }
         }
-        if let Some(age) = self.status_age.as_ref().filter(|_| !self.verified) {
-            let summary = text.paint(&age.summary, if age.too_old { RED } else { DIM });
-            text.item("Age", &summary);
-        }
-        for release in &self.releases {
-            let facts = self.release_facts.iter().find(|it| it.directory == release.directory);
-            text.release(release, facts);
-        }
-        for name in &self.unindexed {
-            let what = "not an audit pack: it has no index, so its completeness cannot be checked";
-            let what = text.paint(what, YELLOW);
-            text.item("Archive", &format!("{}: {what}", plain(name)));
-        }
+        self.releases.iter().for_each(|release| text.release(release));
         self.files.iter().for_each(|files| text.files(files));
         text.leftovers(self);
         if !self.releases.is_empty() && self.has_damaged_evidence() {
@@ -82,6 +66,7 @@ impl Report {
                 &format!("check the trust policy; if it is right, {EXPORT_AGAIN}"),
             );
         }
+        text.checks(&self.checks);
         let (outcome, style) =
             if self.verified { ("VERIFIED", GREEN) } else { ("NOT VERIFIED", RED) };
         let outcome = text.paint(outcome, style);
@@ -91,44 +76,13 @@ impl Report {
 
     /// What the verdict line adds to VERIFIED.
     fn scope(&self) -> String {
-        let mut notes: Vec<String> = Vec::new();
-        let unchecked = self.completeness.iter().filter(|it| it.complete_up_to.is_none()).count();
-        match self.completeness.as_slice() {
-            [] => {}
-            [pack] => notes.push(pack.summary.clone()),
-            _ if unchecked > 0 => {
-                notes.push(format!("completeness was not checked for {unchecked} packs"));
+        let mut notes: Vec<&str> = Vec::new();
+        for note in self.checks.iter().filter_map(|it| it.headline.as_deref()) {
+            if self.verified && !notes.contains(&note) {
+                notes.push(note);
             }
-            _ => notes.push("each pack is complete up to the entry named above".to_owned()),
         }
-        if self.lacks_submissions {
-            notes.push(
-                "the pack is INCOMPLETE: its unreadable.txt names the submissions that it lacks"
-                    .to_owned(),
-            );
-        }
-        notes.extend(self.combined_packs.iter().map(|pack| {
-            let statuses = self.pack_statuses.iter().find(|it| it.file == pack.file);
-            statuses.map_or_else(|| pack.completeness(), crate::combined::PackStatuses::summary)
-        }));
-        if !self.pdfs.is_empty() {
-            let note = "the attached statements were checked, not the pages; compare the pages with what --all lists";
-            notes.push(note.to_owned());
-        }
-        if self.is_status_unused {
-            notes.push("completeness was not checked: --status takes a pack or release".to_owned());
-        }
-        if let [proof] = &self.status_proofs[..] {
-            notes.push(proof.description());
-        }
-        notes.extend(self.status_age.iter().map(|age| age.summary.clone()));
-        if !self.status_proofs.is_empty() {
-            notes.push("that nothing is omitted is the service's signed word, which any member's monitor can check".to_owned());
-        }
-        match self.verified && !notes.is_empty() {
-            true => format!(": {}", notes.join("; ")),
-            false => String::new(),
-        }
+        if notes.is_empty() { String::new() } else { format!(": {}", plain(&notes.join("; "))) }
     }
 
     /// One JSON object.
@@ -220,11 +174,6 @@ impl Text {
 
     fn events(&mut self, report: &Report) {
         let summary = report.summary;
-        let not_proven = match report.completeness.iter().any(|it| it.complete_up_to.is_some()) {
-            true => "see below for how far the pack is complete",
-            false if !report.status_proofs.is_empty() => "see the status proof below",
-            false => "the absence of others is not proven; that requires --status",
-        };
         let mut revocations = format!("{} found", summary.revocations);
         if summary.rotations > 0 {
             let _ = write!(revocations, ", {} by key replacement", summary.rotations);
@@ -236,7 +185,7 @@ impl Text {
                 "; {claims} claimed, but the inputs do not show that the log's service signed them"
             );
         }
-        self.item("Revocations", &format!("{revocations}; {not_proven}"));
+        self.item("Revocations", &revocations);
         for (label, text) in report.caveats.lines() {
             self.item(label, &text);
         }
@@ -245,7 +194,7 @@ impl Text {
             let partial = summary.partial_withdrawals;
             let _ = write!(withdrawals, ", {partial} of them for some purposes only");
         }
-        self.item("Withdrawals", &format!("{withdrawals}; {not_proven}"));
+        self.item("Withdrawals", &withdrawals);
     }
 
     fn log(&mut self, report: &Report) {
@@ -371,7 +320,7 @@ impl Text {
         if let Some(fault) = &pack.fault {
             self.detail(fault);
         }
-        if let Some(note) = pack.replay.note() {
+        if let Some(note) = pack.replay.note().filter(|_| pack.verdict != Verdict::Verified) {
             self.detail(note);
         }
         let notes = pack.time.iter().flat_map(TimeReport::notes);
@@ -392,7 +341,7 @@ impl Text {
         }
     }
 
-    fn release(&mut self, release: &ReleaseReport, facts: Option<&FactsReport>) {
+    fn release(&mut self, release: &ReleaseReport) {
         let verdict = self.verdict(release.verdict);
         let text = |text: &Option<String>| plain(text.as_deref().unwrap_or("unknown"));
         let (program, version) = (text(&release.program), text(&release.version));
@@ -403,34 +352,19 @@ impl Text {
         if let Some(cache) = &release.cache {
             self.item("Cache", &cache.sentence());
         }
-        let attestations = match release.attestations {
-            Some(count) => format!("{count} contractor statements verified"),
-            None => "not checked".to_owned(),
-        };
-        self.item("Attested", &attestations);
-        if let Some(FactsReport { signed_by_contractor, vouched_by_service, .. }) = facts {
-            let mut facts = format!(
-                "consent, occupation and effort of {signed_by_contractor} members are signed by their contractors"
-            );
-            if *vouched_by_service > 0 {
-                facts += &format!("; the service vouches for those of {vouched_by_service}");
-            }
-            self.item("Facts", &facts);
-        }
         let StatusReport { judged_at, as_of, proven, taken_back } = &release.status;
-        let status = match proven {
-            true if as_of > judged_at => format!(
-                "every member was cleared as of size {judged_at} of the log, which was synced \
-                 from there to size {as_of}"
-            ),
-            true => format!("every member was cleared as of size {judged_at} of the log"),
-            false => format!(
-                "not proven as of size {as_of}: the service evaluated the members as of size \
-                 {judged_at}"
-            ),
-        };
-        let since = format!("{taken_back} known to be suspended or recalled since");
-        self.item("Status", &format!("{status}; {since}"));
+        if !proven && release.id.is_some() {
+            let status = format!(
+                "not proven as of size {as_of}: the service evaluated the members as of size {judged_at}"
+            );
+            self.item("Status", &status);
+        }
+        if *taken_back > 0 {
+            self.item(
+                "Status",
+                &format!("{taken_back} known to be suspended or recalled since the release"),
+            );
+        }
         for (code, count) in &release.finding_counts {
             self.item("Finding", &format!("{}: {count}", self.paint(code, RED)));
             self.detail(&format!("next step: {}", next_step(code)));
@@ -486,6 +420,32 @@ impl Text {
             self.item("Ignored", &format!("{count} files that are not evidence"));
             if self.all || !report.releases.is_empty() {
                 self.list("ignored", report.ignored.iter().map(|name| plain(name)));
+            }
+        }
+    }
+
+    /// The list that the verdict follows from, with what is proven first.
+    fn checks(&mut self, checks: &[Check]) {
+        self.line("");
+        let mut sorted = Vec::from_iter(checks);
+        sorted.sort_by_key(|it| it.basis);
+        for group in sorted.chunk_by(|one, other| one.basis == other.basis) {
+            let (label, source) = match group[0].basis {
+                Basis::Proven => ("Proven", ""),
+                Basis::Believed(Source::Service) => ("Believed", "from the service: "),
+                Basis::Believed(Source::StateFile) => ("Believed", "from the state file: "),
+                Basis::Believed(Source::Cache) => ("Believed", "from the cache: "),
+                Basis::Believed(Source::User) => ("Believed", "from you: "),
+                Basis::NotChecked => ("Not checked", ""),
+                Basis::Failed => ("Failed", ""),
+            };
+            let limit = if self.all { group.len() } else { LIST_MAX };
+            for Check { input, text, .. } in group.iter().take(limit) {
+                let input = input.as_ref().map(|it| format!("{it}: ")).unwrap_or_default();
+                self.item(label, &plain(&format!("{source}{input}{text}")));
+            }
+            if group.len() > limit {
+                self.item(label, &format!("… {} more; --all lists them", group.len() - limit));
             }
         }
     }

@@ -176,9 +176,10 @@ impl Frame {
         if self.is_at("/program/retention") && self.is_any_of("legal") {
             return tab.link == "/holds";
         }
-        let is_release = ["/program/release", "/agreement", "/lineage", "/withdrawals"]
-            .iter()
-            .any(|it| self.is_at(it));
+        let is_release =
+            ["/program/release", "/agreement", "/lineage", "/training-summary", "/withdrawals"]
+                .iter()
+                .any(|it| self.is_at(it));
         if is_release { tab.link == "/releases" } else { self.is_at(tab.path()) }
     }
 

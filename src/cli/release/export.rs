@@ -47,6 +47,13 @@ pub(super) fn report_download(
         output.line(
             "INCOMPLETE: the members that arrived are verified, but cleared ones are missing",
         );
+    } else if skip_unavailable && downloaded.intact && !downloaded.verified {
+        // The verifier's last line would contradict the exit code.
+        let report = downloaded.report.to_text(output.has_color());
+        let details = report.trim_end().rsplit_once('\n').map_or("", |(details, _)| details);
+        output.line(format_args!(
+            "{details}\nPARTLY USABLE: this copy has suspended or recalled members"
+        ));
     } else {
         output.line(downloaded.report.to_text(output.has_color()).trim_end());
     }

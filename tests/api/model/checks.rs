@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 use super::{
     World,
-    facts::{Case, Delivery, PILOT, Submission, content, digest},
+    facts::{Case, Delivery, OPERATIONS, PILOT, Submission, content, digest},
 };
 use crate::support::wait::eventually;
 
@@ -98,6 +98,33 @@ impl World {
             same("a consumer is asked to delete held work", &is_held, &false)?;
         }
         Ok(())
+    }
+
+    /// A summary is for the program's own consumer, names no submission, and says nothing about the answers of fewer than five.
+    pub async fn compare_summary(&self, program: usize, release: &serde_json::Value) {
+        let question = serde_json::json!({ "release": release["version"] });
+        for (at, office) in self.offices[..OPERATIONS].iter().enumerate() {
+            let request = self.server.post("/api/v1/training-totals").json(&question);
+            let answer = request.by(&office.consumer).send().await;
+            if at != program {
+                answer.status(404);
+                continue;
+            }
+            let totals = answer.status(200).json()["totals"].take();
+            let dataset = &totals["datasets"][0];
+            assert_eq!(dataset["submissions"], release["count"]);
+            let unknown = serde_json::json!({ "at_least": 0, "at_most": release["count"] });
+            for topic in attestry_proof::totals::topic::CONFIDENTIAL {
+                assert!(
+                    release["count"].as_u64() > Some(4) || dataset["counts"][topic] == unknown,
+                    "{topic}"
+                );
+            }
+            let text = totals.to_string();
+            assert!(
+                self.facts.submissions.iter().all(|it| !text.contains(&it.work.id.to_string()))
+            );
+        }
     }
 
     /// What the consumers are asked to delete now.

@@ -429,6 +429,7 @@ impl World {
             let download =
                 server.get(format!("{path}/{version}/content{query}")).by(&office.consumer);
             files = files_of(&download.send().await.status(200).body);
+            self.compare_summary(program, &created.json()).await;
             self.seen.insert("a release with members");
         }
         let mut downloaded = Vec::new();

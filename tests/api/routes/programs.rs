@@ -7,8 +7,16 @@ use super::world::{AGREEMENT, Caller, World};
 use crate::api::{sessions::Browser, support::Member};
 
 /// First words of the paths of these pages.
-const ROOMS: [&str; 7] =
-    ["/releases", "/agreement", "/removals", "/lineage", "/program", "/rules", "/log/health"];
+const ROOMS: [&str; 8] = [
+    "/training-summary",
+    "/releases",
+    "/agreement",
+    "/removals",
+    "/lineage",
+    "/program",
+    "/rules",
+    "/log/health",
+];
 const MEMBER: &str = "/program/members/{key}";
 
 /// Whether a route, or its path, is one of these pages.
@@ -60,8 +68,12 @@ pub async fn path(world: &World, path: &str, target: &str, about: Option<Member>
 pub fn form(route: &str, caller: &str, browser: Option<&Browser>) -> String {
     let fields = match route {
         "POST /releases/{version}/use" => {
-            "run=page-7&kind=evaluation&model=finch&day=2020-01-31".to_owned()
+            format!(
+                "run=page-7&kind=evaluation&model=finch&day={}",
+                chrono::Utc::now().date_naive()
+            )
         }
+        "POST /training-summary" => "release=1.0".to_owned(),
         "POST /lineage" => "of=eval-7".to_owned(),
         "POST /agreement" => format!("shown={}", Hash::of(AGREEMENT.as_bytes())),
         "POST /program/new" => format!("name=page-{caller}&clearance=standard&risk=low"),

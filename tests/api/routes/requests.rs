@@ -85,6 +85,8 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("PUT /api/v1/programs/{name}/agreement", PROGRAMS),
     ("GET /api/v1/uses", LOG),
     ("POST /api/v1/uses", LOG),
+    ("POST /api/v1/use-checks", LOG),
+    ("POST /api/v1/training-totals", LOG),
     ("GET /api/v1/submissions/{id}/lineage", WORK),
     ("GET /api/v1/withdrawals", LOG),
     ("GET /api/v1/withdrawals/events", LOG),
@@ -324,6 +326,8 @@ pub const ROUTES: &[(&str, &[&str])] = &[
     ("POST /removals/{case}/{version}", LOG),
     ("POST /removals/{case}", PROGRAMS),
     ("GET /withdrawals", LOG),
+    ("GET /training-summary", LOG),
+    ("POST /training-summary", LOG),
     ("GET /lineage", LOG),
     ("POST /lineage", LOG),
     ("GET /lineage/picture", LOG),
@@ -433,6 +437,14 @@ async fn log(world: &World, route: &str, target: &str, caller: &Caller) -> Optio
     if route == "POST /api/v1/organizations" {
         let body = json!({ "changes": [{ "name": "Tarnolith" }] });
         return send(server.post("/api/v1/organizations").json(&body), by).await;
+    }
+    if route == "POST /api/v1/use-checks" {
+        let body = json!({ "program": "pilot", "version": "1.0", "run": "1", "used_at": "2027-01-01T00:00:00Z", "only": [] });
+        return send(server.post("/api/v1/use-checks").json(&body), by).await;
+    }
+    if route == "POST /api/v1/training-totals" {
+        return send(server.post("/api/v1/training-totals").json(&json!({ "release": "1.0" })), by)
+            .await;
     }
     if route == "POST /api/v1/uses" {
         return send(server.post("/api/v1/uses").json(&json!({ "run": "1" })), by).await;

@@ -8,6 +8,7 @@ mod cases;
 mod dossier;
 pub mod engine;
 pub mod foreign;
+pub mod lab;
 mod member;
 mod office;
 mod payload;

@@ -101,3 +101,54 @@ pub struct RunQuestion {
     /// Return only records before this position.
     pub before: Option<u64>,
 }
+
+/// A usage record that is about to be signed.
+#[doc(hidden)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct UseQuestion {
+    /// The release's program.
+    pub program: String,
+    /// The release's version.
+    pub version: String,
+    /// The consumer's name for the run.
+    pub run: String,
+    /// When the release was used, in RFC 3339.
+    pub used_at: String,
+    /// The members that the run used, at most 1,000; empty if it used the whole release.
+    pub only: Vec<Uuid>,
+}
+
+/// What the signer of a usage record has to know.
+#[doc(hidden)]
+#[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
+pub struct UseCheck {
+    /// How many of the listed members were suspended, recalled or superseded at the time of use.
+    pub restricted: u64,
+    /// Without a list: how many members of the release may not be used now.
+    pub unavailable: u64,
+    /// Whether the caller's earlier record of this run and release says that it included such members.
+    pub recorded_with_recalled: bool,
+}
+
+/// The subject of a training-data summary: a model, or a release.
+#[doc(hidden)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct TotalsQuestion {
+    /// A model in the caller's own usage records, in any capitals.
+    pub model: Option<String>,
+    /// The version of a release of the caller's program.
+    pub release: Option<String>,
+}
+
+/// The totals for a training-data summary.
+#[doc(hidden)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
+pub struct SignedTotals {
+    /// The totals, of the schema `attestry/training-totals/v1`.
+    #[schema(value_type = Object)]
+    pub totals: attestry_proof::totals::Totals,
+    /// The same with the service's signature, for `attestry verify`: a CBOR sequence in base64.
+    pub proof: String,
+}

@@ -6,7 +6,6 @@ const OPENED_FOR_PRINT_MAX = 200;
 const NOT_CHECKED = [
   say("not-decisions"),
   say("not-md5"),
-  say("not-notes"),
   say("not-stamps"),
   say("not-others"),
 ];
@@ -21,6 +20,9 @@ const CHECKPOINT = /^[^\n]+\n\d+\n[A-Za-z0-9+/]{43}=\n([^\n]+\n)*\n— /;
 const page = {
   run: 0,
   pack: null,
+  // Status proofs that were given together with a release, and other files that came with the pack.
+  proofs: [],
+  unread: [],
   // The examination of the release that is shown.
   release: null,
   // Compares a file with those of the pack that is shown.
@@ -237,10 +239,12 @@ async function aboutSection(found, isTrusted) {
   ]));
 }
 
-function checksSection(passed, unchecked) {
+function checksSection(passed, unchecked, believed = []) {
   const list = (kind, sentences) => html("ul", { class: kind }, ...sentences.map((sentence) => html("li", {}, sentence)));
-  const checked = [html("h2", {}, say("checked")), list("passed", passed)];
-  return html("section", {}, ...checked, html("h3", {}, say("not-checked")), list("unchecked", unchecked));
+  const parts = [html("h2", {}, say("checked")), list("passed", passed)];
+  if (believed.length > 0) parts.push(html("h3", {}, say("believed")), list("unchecked believed", believed));
+  const unread = page.unread.length > 0 ? [say("not-other-files", { names: page.unread.join(", ") })] : [];
+  return html("section", {}, ...parts, html("h3", {}, say("not-checked")), list("unchecked", [...unchecked, ...unread]));
 }
 
 /**
@@ -271,7 +275,8 @@ async function combinedSections(found, isTrusted) {
   const more = members.length > rows.length ? [html("p", {}, say("more-members", { count: members.length - rows.length }))] : [];
   const table = html("table", {}, html("thead", {}, head), html("tbody", {}, ...rows));
   const list = html("section", {}, html("h2", {}, say("members", { count: members.length })), ...totals, table, ...more);
-  return [about, checksSection(found.passed, [say("not-members"), ...(found.isCompact ? [say("not-later-status"), say("not-matter")] : NOT_CHECKED)]), list];
+  const believed = [say("not-members"), found.isCompact ? say("not-matter") : say("not-notes")];
+  return [about, checksSection(found.passed, found.isCompact ? [say("not-later-status")] : NOT_CHECKED, believed), list];
 }
 
 /**
@@ -304,14 +309,23 @@ async function attachedSections(found, isTrusted) {
  * @returns {Promise<HTMLElement[]>}
  */
 async function statusSections(found, isTrusted) {
-  const { claim, status } = found;
+  const { claim, status, totals } = found;
+  if (totals) {
+    const rows = totals.datasets.flatMap(({ purpose, releases, submissions, counts }) => [
+      [code(purpose), `${releases.join(", ")}: ${say("members", { count: submissions })}`],
+      ...Object.entries(counts).map(([topic, { at_least: low, at_most: high }]) => [code(topic), low === high ? String(low) : `${low}–${high}`]),
+    ]);
+    const title = html("h2", {}, `${say("totals")}: ${totals.model ?? totals.program}`);
+    const about = html("section", {}, title, facts([[say("status-as-of"), times(totals.as_of)], ...rows, ...(await logFacts(found, isTrusted))]));
+    return [about, checksSection(found.passed, [say("not-attested-truth")], [say("limit-totals")])];
+  }
   const about = html("section", {}, html("h2", {}, say("status-proof")), facts([
     [say("submission"), code(claim.subject)],
     [kindName("status"), status === null ? say("status-never") : code([status.status, ...status.purposes].join(", "))],
     [say("status-as-of"), times(claim.as_of)],
     ...(await logFacts(found, isTrusted)),
   ]));
-  return [about, checksSection(found.passed, [say("not-omitted")])];
+  return [about, checksSection(found.passed, [say("not-attested-truth")], [say("not-omitted")])];
 }
 
 /**
@@ -343,9 +357,8 @@ async function releaseSections(found, isTrusted) {
   const vouched = [...members.values()].filter((member) => member.isVouched).length;
   const unchecked = [say("not-recalls"), say("not-attested-truth"), say("not-documents")];
   if (uncomparedTasks > 0) unchecked.push(say("not-task-texts", { count: uncomparedTasks }));
-  if (vouched > 0) unchecked.push(say("not-vouched", { count: vouched }));
   if (ignored.length > 0) unchecked.push(say("not-ignored", { count: ignored.length, paths: ignored.slice(0, 5).join(", ") }));
-  return [about, checksSection(found.passed, unchecked)];
+  return [about, checksSection(found.passed, unchecked, vouched > 0 ? [say("not-vouched", { count: vouched })] : [])];
 }
 
 async function showFound(found, isTrusted) {
@@ -357,13 +370,13 @@ async function showFound(found, isTrusted) {
   else if (isPdf) sections = await attachedSections(found, isTrusted);
   else if (found instanceof CombinedExamination) sections = await combinedSections(found, isTrusted);
   else {
-    const checks = checksSection(found.passed, NOT_CHECKED);
+    const checks = checksSection(found.passed, NOT_CHECKED, [say("not-notes")]);
     sections = [await aboutSection(found, isTrusted), checks, custodySection(found), filesSection(found), statementsSection(found)];
   }
   if (found.file !== page.pack) return;
   page.release = isRelease ? found : null;
   let limit = isRelease ? say("limit-recalls") : isPdf ? say("limit-pages") : say("limit-completeness");
-  if (found instanceof StatusExamination) limit = statusAge(found);
+  if (found instanceof StatusExamination) limit = found.totals ? say("limit-totals") : statusAge(found);
   const isIncomplete = found instanceof CombinedExamination && found.isIncomplete;
   if (isIncomplete) limit = say("limit-unreadable");
   if (isTrusted) {
@@ -493,7 +506,7 @@ async function examine() {
   page.compare = null;
   page.release = null;
   const policy = await readTrust();
-  const given = page.pack === null ? Object.values(page.parts) : [page.pack];
+  const given = page.pack === null ? Object.values(page.parts) : [page.pack, ...page.proofs];
   if (given.length === 0 || run !== page.run) return;
   page.at("result").hidden = false;
   page.at("pack-name").textContent = given.map(({ name }) => name).join(", ");
@@ -516,6 +529,7 @@ async function examine() {
   const kind = await examinationFor(pack);
   const advice = kind === null ? [say("next-other-file")] : kind === ReleaseExamination ? [say("next-download")] : [];
   const examination = new (kind ?? Examination)(pack, policy, progress);
+  if (kind === ReleaseExamination) examination.proofs = page.proofs;
   try {
     const found = await examination.run();
     if (run === page.run) await showFound(found, policy !== null);
@@ -596,9 +610,15 @@ function refuseBoth(one, other) {
   page.at("verdict").focus();
 }
 
-async function take(files) {
-  const parts = {};
-  for (const file of files) {
+// The status proofs among files of which one is a release.
+async function proofsBesideRelease(files) {
+  const kinds = files.length > 1 ? await Promise.all(files.map(examinationFor)) : [];
+  return kinds.includes(ReleaseExamination) ? files.filter((_, at) => kinds[at] === StatusExamination) : [];
+}
+
+async function take([...files]) {
+  const [parts, proofs] = [{}, await proofsBesideRelease(files)];
+  for (const file of files.filter((it) => !proofs.includes(it))) {
     const kind = await kindOf(file);
     if (kind in parts) return refuseBoth(parts[kind], file);
     parts[kind] = file;
@@ -618,7 +638,7 @@ async function take(files) {
   if (page.compare !== null && Object.keys(parts).join() === "file") return page.compare(parts.file);
   const { trust, pack, ...others } = parts;
   if (trust !== undefined) await showTrust(trust);
-  if (pack !== undefined) Object.assign(page, { pack, parts: {}, isDone: false });
+  if (pack !== undefined) Object.assign(page, { pack, proofs, unread: Object.values(others).map(({ name }) => name), parts: {}, isDone: false });
   else if (Object.keys(others).length > 0) keep(others);
   await examine();
 }
@@ -629,7 +649,7 @@ function keep(parts) {
   const kept = page.isDone && isAnother ? {} : { ...page.parts };
   // Another statement has another proof.
   if ("statement" in parts) delete kept.proof;
-  Object.assign(page, { pack: null, parts: { ...kept, ...parts }, isDone: false });
+  Object.assign(page, { pack: null, proofs: [], unread: [], parts: { ...kept, ...parts }, isDone: false });
 }
 
 async function isAble() {

@@ -7,9 +7,10 @@
 /// <reference path="manifest.js" />
 /// <reference path="release-archive.js" />
 /// <reference path="release-tasks.js" />
+/// <reference path="status.js" />
 /// <reference path="tree.js" />
 /// <reference path="words.js" />
-/* global AttachedExamination, CborReader, KeyHistory, LEAF, MEMBER_MEMBERS, NOTE_MAX, ReleaseArchive, STATEMENT_MAX, admitted,
+/* global AttachedExamination, CborReader, KeyHistory, LEAF, MEMBER_MEMBERS, NOTE_MAX, ReleaseArchive, STATEMENT_MAX, StatusExamination, admitted,
    attachedFacts, attachedKey, attachedReceipts, batchRoot, checkSpeakers, checkTasks, concat, examineFacts, fail, hasMembers,
    hashOfHex, hex, isConsistent, isLitter, jsonOf, measured, parseCheckpoint, parsePayload, parseStatement, readOpenings, require,
    sameBytes, say, sha256, storedName, textOf, u64, utf8, verifyReceipt, verifyStatement */
@@ -30,6 +31,11 @@ const TOOL_FILE = /^((submissions\/[^/]+\/(request|deliverable)\/(.*\/)?)?\.git(
 const SIDES = /** @type {const} */ (["request", "deliverable"]);
 const PURPOSES = ["training", "evaluation", "redistribution"];
 
+const PURPOSE_NAMES = { training: "Training of models", evaluation: "Evaluation of models", redistribution: "Redistribution to others" };
+const DESCRIPTION_MAX = 128 << 20;
+// The release's own name, which an administrator may have worded in any way.
+const TITLE_LINE = /^(# | {2}"name": | {4}"title": ).*$/gm;
+
 class ReleaseExamination extends AttachedExamination {
   archive = new ReleaseArchive(this.file);
   /** @type {any} the body of the release statement */
@@ -44,8 +50,12 @@ class ReleaseExamination extends AttachedExamination {
   unavailable = new Map();
   /** @type {Map<string, string[]>} the purposes that a member's statuses leave */
   narrowed = new Map();
+  /** @type {Map<string, string[]>} the purposes in the newest status proof of a member */
+  proven = new Map();
   /** @type {string[]} desktop and git files */
   ignored = [];
+  /** @type {File[]} status proofs that were given with the release */
+  proofs = [];
   fileCount = 0;
   uncomparedTasks = 0;
 
@@ -55,12 +65,18 @@ class ReleaseExamination extends AttachedExamination {
     await archive.open();
     const statements = await this.checkEvidence();
     this.readRelease(statements);
+    await this.readProofs(statements);
+    await this.checkDescriptions();
     await this.readManifests(await this.readMembers());
     this.pass(say("passed-release-members"));
     await this.checkAttestations(KeyHistory.of(statements));
     await this.checkContents();
     if (archive.entries.has("tasks.jsonl")) {
       this.uncomparedTasks = await checkTasks(archive, this.members);
+      for (const [id, left] of this.proven) {
+        const withdrawn = this.members.get(id)?.purposes.find((it) => !left.includes(it));
+        require(withdrawn === undefined, `submission ${id} may no longer be used for ${withdrawn}, which tasks.jsonl still permits`);
+      }
       this.pass(say("passed-release-tasks"));
     }
     this.ignored = [...archive.unread].filter((path) => !RELEASE_DOCUMENTS.includes(path));
@@ -123,16 +139,65 @@ class ReleaseExamination extends AttachedExamination {
     require(releases.length === 1, `the archive has ${releases.length} release statements instead of one`);
     [this.release, this.leaf] = [releases[0].payload.body, hex(releases[0].leaf)];
     this.pass(say("passed-release", { index: releases[0].index }));
-    const { purpose, judged_at: judgedAt } = this.release;
-    for (const { index, payload: { body, recall } } of statements.filter(({ type }) => type === "status")) {
-      const { subject, status, purposes } = body;
+    for (const statement of statements.filter(({ type }) => type === "status")) {
+      const { subject, purposes } = statement.payload.body;
       this.narrowed.set(subject, (this.narrowed.get(subject) ?? PURPOSES).filter((it) => purposes.includes(it)));
-      if (index < judgedAt) continue;
-      const isRecalled = recall?.some((/** @type {any} */ it) => it.purpose === purpose && judgedAt < it.before) ??
-        ["withdrawn", "erased"].includes(status);
-      if (isRecalled) this.unavailable.set(subject, "is recalled: delete your copies");
-      else if (!purposes.includes(purpose)) this.unavailable.set(subject, "is suspended: stop using it and preserve your copies");
+      if (statement.index < this.release.judged_at) continue;
+      const restriction = this.restrictionBy(statement);
+      if (restriction !== null) this.unavailable.set(subject, restriction);
       else if (this.unavailable.has(subject)) this.unavailable.set(subject, "was cleared again, possibly with other files");
+    }
+  }
+
+  /**
+   * @param {any} statement a status since the release
+   * @returns {?string} why its submission may not be used
+   */
+  restrictionBy({ payload: { body: { status, purposes }, recall } }) {
+    const { purpose, judged_at: judgedAt } = this.release;
+    const isRecalled = recall?.some((/** @type {any} */ it) => it.purpose === purpose && judgedAt < it.before) ??
+      ["withdrawn", "erased"].includes(status);
+    if (isRecalled) return "is recalled: delete your copies";
+    return purposes.includes(purpose) ? null : "is suspended: stop using it and preserve your copies";
+  }
+
+  /**
+   * Verifies the status proofs, and lets their statuses count as the release's own do.
+   * @param {any[]} own the release's statements
+   */
+  async readProofs(own) {
+    const statuses = [];
+    for (const file of this.proofs) {
+      const proof = await new StatusExamination(file, this.policy, this.progress).run();
+      require(admitted(proof.successions, proof.newest.origin).includes(own[0].audience), `${file.name} is from another log`);
+      statuses.push(...(proof.statements ?? []).filter((/** @type {any} */ it) => it.type === "status" && it.index >= this.release.judged_at));
+    }
+    /** @type {Map<string, any>} */
+    const newest = new Map();
+    for (const statement of statuses.sort((a, b) => a.index - b.index)) {
+      const { subject } = statement.payload.body;
+      newest.set(subject, statement);
+      if (statement.index >= this.newest.size && this.restrictionBy(statement) !== null && !this.unavailable.has(subject)) {
+        this.unavailable.set(subject, "was cleared again, possibly with other files");
+      }
+    }
+    for (const [subject, statement] of newest) {
+      const restriction = this.restrictionBy(statement);
+      if (restriction !== null) this.unavailable.set(subject, restriction);
+      this.proven.set(subject, statement.payload.body.purposes);
+    }
+  }
+
+  // Nobody signs these documents, but none may state another purpose. The phrases are those of the verifier's documents.rs.
+  async checkDescriptions() {
+    const { archive, release } = this;
+    for (const name of ["README.md", "croissant.json", "provenance.json"].filter((it) => archive.entries.has(it))) {
+      const text = new TextDecoder().decode(await archive.read(name, DESCRIPTION_MAX)).replace(TITLE_LINE, "");
+      for (const [other, words] of Object.entries(PURPOSE_NAMES).filter(([purpose]) => purpose !== release.purpose)) {
+        const phrases = [`, for ${other}. Created `, `This release is for ${other} only`, ` cleared for ${other} at log size `,
+          ` for ${other}.",`, `"rai:dataUseCases": [\n    "${other}"`, `"description": "${words}"`];
+        require(!phrases.some((it) => text.includes(it)), `${name} says that the release is for ${other}, but it is for ${release.purpose}`);
+      }
     }
   }
 

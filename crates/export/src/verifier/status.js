@@ -1,4 +1,5 @@
 // A status proof: the service's signed claim, followed by the entries that it rests on, and by any that refute it.
+// The totals of a training-data summary come in the same form.
 
 /// <reference path="bytes.js" />
 /// <reference path="attached.js" />
@@ -33,6 +34,12 @@ class StatusExamination extends AttachedExamination {
     require(payload instanceof Uint8Array && sameBytes(await sha256(payload), signed.digest), "the claim is not the one that was signed");
     await verifyStatement(signed, this.identity?.serviceKey);
     const claim = JSON.parse(String(textOf(payload, "the claim")));
+    if (claim?.schema === "attestry/training-totals/v1") {
+      require(claim.origin === this.index.origin && signed.audience === claim.origin, "the totals are from another log");
+      require(signed.subject === `urn:uuid:${claim.subject}`, "the totals have another subject than their signature");
+      this.totals = claim;
+      return this;
+    }
     const isForm = claim?.schema === "attestry/status-proof/v1" && Array.isArray(claim.entries) && isSize(claim.from)
       && claim.entries.every((/** @type {number} */ index) => index < claim.size);
     require(isForm && signed.subject === `urn:uuid:${claim.subject}`, "this is not a status proof, or it has an unsupported version");

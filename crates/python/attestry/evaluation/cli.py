@@ -56,7 +56,7 @@ def _parser() -> ArgumentParser:
         if command is not _check:
             sub.add_argument("--passphrase-file", metavar="FILE", help="a file with your key's passphrase")
         if command in (_check, _compare):
-            sub.add_argument("--status", type=Path, metavar="FILE", help="the state file of `attestry sync`")
+            sub.add_argument("--status", type=Path, metavar="FILE", help="a state file or log export of `attestry sync`")
         if command in (_regrade, _run):
             sub.add_argument("--judge", required=True, metavar="MODEL", help="the Inspect model that grades")
             sub.add_argument("--judge-characters", type=int, metavar="N", help="its limit for each deliverable")
@@ -247,7 +247,7 @@ def _check(given: Namespace) -> Reply:
         "status": proof.status,
     }
     if proof.status is None:
-        lines.append("Later recalls were not checked. For that, pass the state file of `attestry sync` with --status.")
+        lines.append("Later recalls were not checked. For that, pass a log export of `attestry sync` with --status.")
         return "\n".join(lines), value
     value["current"] = current = summarize([row for row in rows if row.task_id not in proof.status.tasks])
     lines.append(f"Recalled or suspended, in the log's first {proof.status.size} entries: {len(proof.status.tasks)}")
@@ -255,6 +255,8 @@ def _check(given: Namespace) -> Reply:
     lines += [
         f"Suspended and cleared again since the run, possibly with other files: {it}" for it in proof.cleared_again
     ]
+    if not proof.status.is_proven:
+        lines.append("That is believed from the state file, which is not signed. For proof, pass a log export.")
     for key in sorted({use.issuer.rpartition(":")[2] for use in uses} & proof.status.ended_keys.keys()):
         lines.append(f"The signing key {key} was revoked or replaced by entry {proof.status.ended_keys[key]}.")
     lines += [f"Now {disposition}: {task}" for task, disposition in proof.status.tasks.items()]

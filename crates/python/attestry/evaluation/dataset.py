@@ -84,6 +84,8 @@ class Unavailable:
     """`recalled` or `suspended`, by task."""
     ended_keys: dict[str, int]
     """The entry that revoked or replaced each key."""
+    is_proven: bool = False
+    """Whether all of this comes from a log export. A state file is not signed."""
 
 
 def unavailable(state: Path, trust: Path, judged_at: int, ids: Iterable[str], since: int | None = None) -> Unavailable:

@@ -53,6 +53,8 @@ def _record(client: Client, settings: Settings, name: str, task_ids: set[str], r
     digest = hashlib.sha256(results.read_bytes()).hexdigest() if results else None
     names = (name if number == 1 else f"{name}/{number}" for number in count(1))
     ordered = sorted(task_ids)
+    # The run stopped using a task once it was recalled, so its results are dated from its start.
+    started = client.uses(f"{settings.run}/started") if results else []
     for part, start in enumerate(range(0, len(ordered), MAX_TASKS_PER_STATEMENT), 1):
         batch = ordered[start : start + MAX_TASKS_PER_STATEMENT]
         same = (digest, batch, settings.model)
@@ -62,6 +64,8 @@ def _record(client: Client, settings: Settings, name: str, task_ids: set[str], r
             settings.version,
             run=free,
             model=settings.model,
+            kind="evaluation",
+            at=min((use["used_at"] for use in started), default=None),
             submissions=batch,
             results=results,
             out=results.parent / f"use-{part}" if results else None,

@@ -13,7 +13,9 @@ const EXPLANATION: &str = "\
 If this work is cleared and released, consumers receive every file of the request and the deliverable under its name,
 including the prompt, the rubric and any text extracted from them. They also receive your public key, the times at
 which you signed, what the work is cleared for, and the facts below. You sign these facts too. Consumers do not receive
-your name, your e-mail address, the title or your other answers, unless these appear in the files or their names.";
+your name, your e-mail address, the title or your other answers, unless these appear in the files or their names.
+They can get totals over at least five contractors, which do not reveal your answers: on ownership, personal data,
+third-party content, AI use, redaction and review.";
 
 /// The section that follows what is to be signed; empty if consumers get nothing of these payloads.
 pub(super) fn facts_section<'a>(

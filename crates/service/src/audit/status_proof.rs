@@ -1,19 +1,24 @@
-//! Status proofs: a signed, dated claim about one submission, with the public entries that are needed to verify it.
+//! The service's signed, dated claims, with the public entries that are needed to verify them: status proofs, and totals.
 //!
-//! A proof has positions and public statuses only, so it tells nothing that the log's entries do not.
+//! A status proof has positions and public statuses only, so it tells nothing that the log's entries do not.
 
+use attestry_log::Snapshot;
 use attestry_proof::{
     cose::{Attachments, ContentType, SignedStatement},
     hash::Hash,
-    payload::fields::{Digest, SubmissionId},
+    payload::fields::{Digest, SubmissionId, Timestamp},
+    size::LeafIndex,
     status_proof::{ENTRIES_MAX, SCHEMA, StatusClaim},
+    totals::Totals,
 };
+use attestry_store::ledger::KeyRecord;
 use uuid::Uuid;
 
 use super::AuditService;
 use crate::{
     ServiceError, boxed,
     kernel::{genesis::timestamp, read::no_submission},
+    releases::totals::TotalsOf,
 };
 
 impl AuditService {
@@ -49,19 +54,43 @@ impl AuditService {
             entries: listed.iter().map(|entry| entry.index.0).collect(),
             status_entry: status.map(|index| index.0),
         };
-        let payload = serde_json::to_vec(&claim).map_err(|error| ServiceError::Malformed {
-            what: "status proof",
+        self.signed_claim(&claim, claim.subject, as_of, status, &snapshot).await
+    }
+
+    /// The totals for a training-data summary, and their proof as a CBOR sequence.
+    #[boxed]
+    pub async fn signed_totals<'a>(
+        &'a self,
+        caller: &KeyRecord,
+        of: TotalsOf<'a>,
+    ) -> Result<(Totals, Vec<u8>), ServiceError> {
+        let (totals, release) = self.releases.totals(caller, of).await?;
+        let snapshot = self.releases.snapshot_with(release).await?;
+        let proof =
+            self.signed_claim(&totals, totals.subject, totals.as_of, None, &snapshot).await?;
+        Ok((totals, proof))
+    }
+
+    /// Signs a claim, and appends the entry that it names and those that introduce the log's keys.
+    async fn signed_claim(
+        &self,
+        claim: &(impl serde::Serialize + Sync),
+        subject: SubmissionId,
+        as_of: Timestamp,
+        entry: Option<LeafIndex>,
+        snapshot: &Snapshot,
+    ) -> Result<Vec<u8>, ServiceError> {
+        let payload = serde_json::to_vec(claim).map_err(|error| ServiceError::Malformed {
+            what: "signed claim",
             reason: error.to_string(),
         })?;
-        let signature = self.sign_digest(
-            (&claim.origin, claim.subject, Hash::of(&payload)),
-            as_of.unix_seconds(),
-        )?;
+        let signed = (self.kernel.log.origin(), subject, Hash::of(&payload));
+        let signature = self.sign_digest(signed, as_of.unix_seconds())?;
         let mut proof = Attachments { payload: Some(payload), ..Attachments::default() }
             .encode(&SignedStatement::parse_entry(&signature)?)?;
-        for index in status.into_iter().chain(self.kernel.introductions(snapshot.head.size)) {
+        for index in entry.into_iter().chain(self.kernel.introductions(snapshot.head.size)) {
             let (statement, attached) = SignedStatement::parse(
-                &self.releases.public_statement(index, &snapshot).await?.bytes,
+                &self.releases.public_statement(index, snapshot).await?.bytes,
             )?;
             // A receipt would repeat the inclusion proof.
             proof.extend(Attachments { receipts: Vec::new(), ..attached }.encode(&statement)?);

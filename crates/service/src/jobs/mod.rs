@@ -39,6 +39,13 @@ impl Job {
         Self(Box::new(tasks::CleanUp))
     }
 
+    /// Counts what contractors declared about newly released work, for training-data summaries.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn count_answers() -> Self {
+        Self(Box::new(tasks::CountAnswers))
+    }
+
     /// Adds new log entries to the search index.
     #[must_use]
     pub fn index() -> Self {

@@ -141,6 +141,18 @@ impl Task<Service> for CatchUp {
     }
 }
 
+pub(super) struct CountAnswers;
+
+impl Task<Service> for CountAnswers {
+    fn name(&self) -> &'static str {
+        "count-answers"
+    }
+
+    fn run<'a>(&'a mut self, service: &'a Service) -> Run<'a> {
+        Box::pin(async { service.releases.count_next_release(None).await.map(|_| Next::Tick) })
+    }
+}
+
 pub(super) struct CleanUp;
 
 impl Task<Service> for CleanUp {

@@ -182,7 +182,7 @@ pub static KINDS: &[Kind] = &[
         fate: Fate::Handled,
         name: "The log itself, and the service's bookkeeping",
         tables: "entries payloads batches head tiles newest_pack status_checks client_versions unconverted \
-            deliveries delivered_members file_deletions replica_journals replica_queue replica_state",
+            deliveries delivered_members answer_counts file_deletions replica_journals replica_queue replica_state",
         entries: "genesis",
     },
 ];

@@ -117,7 +117,7 @@ impl RegistrationService {
         self.kernel.check_clauses(&payload)?;
         let facts = verify_facts(&received.facts, &payload, leaf_hash, &key.key, joint_verifier)?;
         if let Payload::Use(report) = &*payload {
-            effects.extend(Box::pin(self.releases.misuse_notices(report.body())).await?);
+            effects.extend(Box::pin(self.releases.misuse_notices(report)).await?);
         }
         if let Payload::Hold(said) = &*payload {
             effects.extend(Box::pin(self.legal.name_custodians(&key, said.body())).await?);

@@ -3,16 +3,42 @@
 
 use std::collections::BTreeSet;
 
+use attestry_api::releases::uses::UseCheck;
+use attestry_drafting::uses::{Departures, RECALLS_CLAUSE};
 use attestry_proof::{
-    payload::{consumer::Use, key_event::MemberRole},
+    payload::{
+        Official, Payload, StatementKind,
+        consumer::Use,
+        envelope::Answer,
+        fields::{SubmissionId, Timestamp},
+        key_event::MemberRole,
+    },
     size::LeafIndex,
 };
 use attestry_store::{
-    ledger::Effect, notifications::outbox::OutboxChange, releases::ReleaseRecord,
+    ledger::{Effect, KeyRecord},
+    notifications::outbox::OutboxChange,
+    releases::ReleaseRecord,
+    sets::try_in_sets,
+};
+use uuid::Uuid;
+
+use super::{MEMBERS_PER_PAGE, ReleasesService};
+use crate::{
+    ServiceError, boxed,
+    clearance::recall::disposition_in,
+    kernel::{
+        authorize::{Action, Thing},
+        read::Kinds,
+    },
+    notifications::notices::release_link,
 };
 
-use super::ReleasesService;
-use crate::{ServiceError, boxed, notifications::notices::release_link};
+/// Whether the signer of a usage record did not affirm that recalled submissions had been removed.
+fn admits_recalled(record: &Official<Use>) -> bool {
+    let answers = &record.envelope().answers;
+    answers.iter().any(|it| it.clause.as_str() == RECALLS_CLAUSE && it.answer != Answer::Yes)
+}
 
 impl ReleasesService {
     /// The clauses that a report contradicts, each with the text of its exception.
@@ -21,41 +47,108 @@ impl ReleasesService {
         &self,
         release: &ReleaseRecord,
         report: &Use,
+        included_recalled: bool,
     ) -> Result<Vec<(&'static str, String)>, ServiceError> {
-        let mut exceptions = Vec::new();
-        let (purpose, kind) = (release.purpose.as_str(), report.kind.as_str());
-        if purpose != kind {
-            exceptions.push((
-                "purpose",
-                format!("The release is for {purpose}, but was used for {kind}."),
-            ));
-        }
         // A report on the whole release may mean a download that left the restricted members out.
-        let mut restricted = 0;
-        for id in report.members.named() {
-            let status = self.clearance.status_before(id.0, LeafIndex(u64::MAX)).await?;
-            if status.is_some_and(|it| it.body().effective_at <= report.used_at)
-                && self.restriction(id.0, release).await?.is_some()
-            {
-                restricted += 1;
+        let restricted =
+            self.count_restricted(release, report.members.named(), report.used_at).await?;
+        let purpose = release.purpose.as_str();
+        Ok(Departures { purpose, kind: report.kind, restricted, included_recalled }.exceptions())
+    }
+
+    /// What a consumer has to know before they sign that a run used these members, or all if none is listed.
+    #[boxed]
+    pub async fn check_use(
+        &self,
+        caller: &KeyRecord,
+        release: &super::ReleaseTold,
+        run: &str,
+        members: &[SubmissionId],
+        used_at: Timestamp,
+    ) -> Result<UseCheck, ServiceError> {
+        let record = &release.record;
+        self.kernel.authorize(Some(caller), Action::StateUse, Thing::Program(&record.program))?;
+        self.require_listed(release, members).await?;
+        let restricted = self.count_restricted(record, members, used_at).await?;
+        let (mut check, mut after) = (UseCheck { restricted, ..UseCheck::default() }, None);
+        while members.is_empty() {
+            let page = self.members_after(record.id, after, MEMBERS_PER_PAGE).await?;
+            let Some(last) = page.last() else { break };
+            after = Some(last.member.submission);
+            check.unavailable += page.iter().filter(|it| !it.current).count() as u64;
+        }
+        for earlier in self.uses(caller, Some(run), LeafIndex(u64::MAX)).await? {
+            if earlier.by == caller.key.thumbprint() && earlier.release.id == record.id {
+                check.recorded_with_recalled =
+                    self.included_recalled(record.id, earlier.index).await?;
             }
         }
-        if restricted > 0 {
-            let text = format!(
-                "{restricted} of the submissions used had been suspended, recalled or superseded."
-            );
-            exceptions.push(("current", text));
+        Ok(check)
+    }
+
+    /// Whether the usage record at this position says that its run included recalled work.
+    pub(super) async fn included_recalled(
+        &self,
+        release: Uuid,
+        index: LeafIndex,
+    ) -> Result<bool, ServiceError> {
+        let Some((bytes, sealed)) = self.kernel.payload_of(release, index).await? else {
+            return Ok(false);
+        };
+        Ok(
+            matches!(Payload::parse(&bytes, sealed)?, Payload::Use(record) if admits_recalled(&record)),
+        )
+    }
+
+    async fn count_restricted(
+        &self,
+        release: &ReleaseRecord,
+        members: &[SubmissionId],
+        at: Timestamp,
+    ) -> Result<u64, ServiceError> {
+        let mut each = Vec::new();
+        for id in members {
+            each.push(self.was_restricted(id.0, release, at, LeafIndex(u64::MAX)));
         }
-        Ok(exceptions)
+        Ok(try_in_sets(each).await?.into_iter().map(u64::from).sum())
+    }
+
+    /// Whether a member was suspended, recalled or superseded at a time, by a status that was logged before a position.
+    pub(super) async fn was_restricted(
+        &self,
+        submission: Uuid,
+        release: &ReleaseRecord,
+        at: Timestamp,
+        before: LeafIndex,
+    ) -> Result<bool, ServiceError> {
+        let (mut in_effect, mut is_newest) = (None, false);
+        let kinds = Kinds::OfService(&[StatementKind::Status]);
+        self.kernel
+            .visit_payloads_among(submission, kinds, |entry, payload, _| {
+                let Payload::Status(status) = payload else { return };
+                is_newest = status.body().effective_at <= at && entry.index < before;
+                if is_newest && entry.index > release.index {
+                    in_effect = Some(status);
+                }
+            })
+            .await?;
+        if is_newest {
+            return Ok(self.restriction(submission, release).await?.is_some());
+        }
+        let Some(status) = in_effect else { return Ok(false) };
+        Ok(disposition_in(&self.kernel.exact_status(status).await?, release).is_some())
     }
 
     /// The effects that queue the e-mails about a report; none if the use was permitted.
-    pub(crate) async fn misuse_notices(&self, report: &Use) -> Result<Vec<Effect>, ServiceError> {
-        let mut effects = Vec::new();
+    pub(crate) async fn misuse_notices(
+        &self,
+        record: &Official<Use>,
+    ) -> Result<Vec<Effect>, ServiceError> {
+        let (report, mut effects) = (record.body(), Vec::new());
         let Some(release) = self.kernel.ledger.uses().release_with(report.release.0).await? else {
             return Ok(effects);
         };
-        if self.use_exceptions(&release, report).await?.is_empty() {
+        if self.use_exceptions(&release, report, admits_recalled(record)).await?.is_empty() {
             return Ok(effects);
         }
         let subject = format!("Unpermitted use reported: {} {}", release.program, release.version);

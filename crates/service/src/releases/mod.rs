@@ -24,6 +24,8 @@ pub(crate) mod prompts;
 pub mod restriction;
 mod select;
 mod stream;
+#[doc(hidden)]
+pub mod totals;
 pub mod uses;
 pub mod withdrawals;
 #[doc(hidden)]
@@ -90,6 +92,8 @@ pub struct ReleasesService {
     clearance: Opaque<Arc<ClearanceService>>,
     /// The state of the legal holds of which recipients were last notified.
     holds_notified: tokio::sync::Mutex<Option<(i64, i64)>>,
+    /// Held while a release's answers are counted, so that this node does not count them twice at once.
+    counting: tokio::sync::Mutex<()>,
     /// Members in which a download broke off for a reason other than its recipient.
     suspects: Opaque<crate::kernel::sync::Mutex<std::collections::HashSet<Uuid>>>,
 }
@@ -111,6 +115,7 @@ impl ReleasesService {
             intake: Opaque::new(Arc::clone(intake)),
             clearance: Opaque::new(Arc::clone(clearance)),
             holds_notified: tokio::sync::Mutex::default(),
+            counting: tokio::sync::Mutex::default(),
             suspects: Opaque::new(
                 crate::kernel::sync::Mutex::new(std::collections::HashSet::new()),
             ),

@@ -58,6 +58,8 @@ impl UseTold {
 }
 
 pub use attestry_drafting::uses::{NamedError, named_members};
+#[doc(hidden)]
+pub use attestry_drafting::uses::{PURPOSE_CLAUSE, check_date};
 
 /// A release that lists a submission, and where it arrived.
 #[derive(Clone, Debug)]
@@ -190,7 +192,7 @@ impl ReleasesService {
         self.tell_release(record).await
     }
 
-    async fn require_listed(
+    pub(super) async fn require_listed(
         &self,
         release: &ReleaseTold,
         named: &[SubmissionId],

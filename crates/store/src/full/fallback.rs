@@ -40,7 +40,8 @@ use crate::{
     notifications::outbox::NewMessage,
     portal::*,
     releases::{
-        ReleaseDraft, deferrals::*, lost::LostReleases, notices::*, overview::*, recalls::*,
+        ReleaseDraft, counts::*, deferrals::*, lost::LostReleases, notices::*, overview::*,
+        recalls::*,
     },
     usage::Usage,
 };
@@ -511,6 +512,18 @@ impl LostReleases for Fallback {
     /// True, so that nothing is journaled for a release that could not be restored.
     fn is_downloaded(&self, _: Uuid) -> Answer<'_, bool> {
         ok(true).boxed()
+    }
+}
+
+impl AnswerCounts for Fallback {
+    empty! {
+        uncounted_release(Option<&'a str>) -> Option<crate::releases::ReleaseRecord>;
+    }
+
+    refuse! {
+        "training-data summaries";
+        counts(&'a str) -> Vec<StoredCounts>;
+        keep_counts(Uuid, &'a StoredCounts) -> ();
     }
 }
 

@@ -28,8 +28,8 @@ use crate::{
     },
     portal::Portal,
     releases::{
-        deferrals::Deferrals, lost::LostReleases, notices::Notices, overview::Overview,
-        recalls::Recalls,
+        counts::AnswerCounts, deferrals::Deferrals, lost::LostReleases, notices::Notices,
+        overview::Overview, recalls::Recalls,
     },
     usage::Usage,
 };
@@ -51,6 +51,7 @@ pub trait BuiltIn:
     + Inventory
     + LostReleases
     + Overview
+    + AnswerCounts
 {
 }
 
@@ -101,6 +102,7 @@ impl FullLedger {
         deferrals: Deferrals = ledger.releases().recalls().and_then(Recalls::deferrals);
         lost_releases: LostReleases = ledger.releases().built_in();
         overview: Overview = ledger.releases().built_in();
+        answer_counts: AnswerCounts = ledger.releases().built_in();
     }
 }
 

@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// A step that has run never changes. Each later SQLite step needs one here.
-const STEPS: [(&str, &str); 23] = [
+const STEPS: [(&str, &str); 24] = [
     ("0001_schema", include_str!("../../migrations/postgres/0001_schema.sql")),
     ("0002_key_tree", include_str!("../../migrations/postgres/0002_key_tree.sql")),
     ("0003_nodes", include_str!("../../migrations/postgres/0003_nodes.sql")),
@@ -39,6 +39,7 @@ const STEPS: [(&str, &str); 23] = [
     ("0021_matters", include_str!("../../migrations/postgres/0021_matters.sql")),
     ("0022_approval_setting", include_str!("../../migrations/postgres/0022_approval_setting.sql")),
     ("0023_delivery_end", include_str!("../../migrations/postgres/0023_delivery_end.sql")),
+    ("0024_answer_counts", include_str!("../../migrations/postgres/0024_answer_counts.sql")),
 ];
 
 /// Also tells Attestry's schema from another program's.

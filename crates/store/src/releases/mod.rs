@@ -6,6 +6,8 @@
 
 pub mod agreements;
 #[doc(hidden)]
+pub mod counts;
+#[doc(hidden)]
 pub mod deferrals;
 #[doc(hidden)]
 pub mod lost;

@@ -73,6 +73,7 @@ pub(crate) fn ledger() -> Migrator {
         "0053_matters",
         "0054_approval_setting",
         "0055_delivery_end",
+        "0056_answer_counts",
     )
 }
 

@@ -26,7 +26,7 @@ pub(crate) struct PackStatuses {
     statuses: BTreeMap<&'static str, usize>,
     without_status: usize,
     /// The state file has no other status up to this entry; `None` if that was not checked.
-    current_up_to: Option<u64>,
+    pub(crate) current_up_to: Option<u64>,
     /// Submissions that have another status in the state file, from after that entry.
     changed_since: usize,
 }
@@ -166,9 +166,6 @@ impl PackStatuses {
             (Some(last), 0) => format!("the state file has no other status up to entry {last}, and each status still applies"),
             (Some(last), count) => format!("the status of {count} has CHANGED since entry {last}; get a new pack"),
         };
-        format!(
-            "last status of its submissions: {}; {current}; which submissions belong in the pack rests on the service's word",
-            counts.join(", ")
-        )
+        format!("last status of its submissions: {}; {current}", counts.join(", "))
     }
 }

@@ -63,7 +63,7 @@ pub(crate) fn read(mut from: impl Read, policy: &TrustPolicy) -> Result<Follower
             return Err(damaged());
         }
     }
-    Ok(known)
+    Ok(Follower { is_export: true, ..known })
 }
 
 fn read_frame(from: &mut impl Read) -> Result<Vec<u8>, FollowError> {

@@ -1,6 +1,7 @@
 //! Everything that was given, read and sorted by what it is.
 
 mod classify;
+mod folder;
 mod pack;
 mod pdf;
 mod walk;
@@ -95,7 +96,7 @@ impl Inputs {
         }
         let total = AtomicU64::new(0);
         let read = pool::map(jobs, &found, |file: &Found| {
-            let content = classify::read(file)?;
+            let content = if file.is_folder { Content::Pack } else { classify::read(file)? };
             let size = content.size() as u64;
             if total.fetch_add(size, Ordering::Relaxed).saturating_add(size) > BYTES_MAX {
                 return Err(InputError::TooMuch { limit: BYTES_MAX });
@@ -104,7 +105,7 @@ impl Inputs {
         });
         for (file, content) in found.into_iter().zip(read) {
             match content? {
-                Content::Pack if file.explicit => inputs.add_pack(&file, jobs)?,
+                Content::Pack if file.explicit || file.is_folder => inputs.add_pack(&file, jobs)?,
                 // A pack in a folder is judged; whatever else is an archive there is no evidence.
                 Content::Pack if pack::has_index(&file.path) => inputs.add_pack(&file, jobs)?,
                 Content::Unknown | Content::Policy if file.explicit => {
@@ -117,7 +118,12 @@ impl Inputs {
     }
 
     fn add_pack(&mut self, file: &Found, jobs: NonZeroUsize) -> Result<(), InputError> {
-        let found = pack::read(&file.path, &pack::Limits::default())?;
+        let limits = pack::Limits::default();
+        let found = if file.is_folder {
+            folder::read(&file.path, &limits, &mut self.ignored)?
+        } else {
+            pack::read(&file.path, &limits)?
+        };
         if found.is_combined {
             for (name, bytes) in &found.entries {
                 if is_shared_evidence(name) {

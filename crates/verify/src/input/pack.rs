@@ -22,7 +22,7 @@ use crate::arguments::{InputError, PackFault};
 use crate::digest::ContentHasher;
 
 /// Bytes of a file that are hashed at once.
-const PIECE_BYTES: usize = 256 << 10;
+pub(super) const PIECE_BYTES: usize = 256 << 10;
 /// An archive up to this size is read at once.
 const IN_MEMORY_BYTES: u64 = 32 << 20;
 
@@ -138,8 +138,7 @@ fn read_from(
             }
             continue;
         }
-        let is_index = name == INDEX || name == combined::INDEX;
-        let longest = if is_index { MAX_INDEX_BYTES } else { MAX_OPENINGS_BYTES } as u64;
+        let longest = size_limit(&name);
         let require = |size: u64| match size {
             _ if size > most => {
                 Err(refuse(PackFault::Ratio { entry: number, limit: limits.ratio }))
@@ -158,6 +157,12 @@ fn read_from(
         found.entries.push((name, bytes));
     }
     found.sorted().map_err(refuse)
+}
+
+/// Most bytes of an entry that is read into memory.
+pub(super) fn size_limit(name: &str) -> u64 {
+    let is_index = name == INDEX || name == combined::INDEX;
+    (if is_index { MAX_INDEX_BYTES } else { MAX_OPENINGS_BYTES }) as u64
 }
 
 /// The name of an entry; `None` for a folder. With an index, names are strict.
@@ -204,14 +209,14 @@ fn is_combined(archive: &ZipArchive<impl Read + Seek>) -> bool {
 }
 
 /// Whether a file of a combined pack is read into memory.
-fn is_combined_evidence(name: &str) -> bool {
+pub(super) fn is_combined_evidence(name: &str) -> bool {
     [combined::INDEX, combined::SIGNATURE, CHECKPOINT].contains(&name)
         || [STATEMENTS, PAYLOADS, POLICIES].iter().any(|directory| name.starts_with(directory))
 }
 
 impl Archive {
     /// The same in the order of the names, each of which must be there once.
-    fn sorted(mut self) -> Result<Self, PackFault> {
+    pub(super) fn sorted(mut self) -> Result<Self, PackFault> {
         self.entries.sort_unstable_by(|(a, _), (b, _)| a.cmp(b));
         self.natives.sort_unstable_by(|a, b| a.path.cmp(&b.path));
         let twice = self.entries.windows(2).any(|pair| pair[0].0 == pair[1].0)
@@ -220,7 +225,7 @@ impl Archive {
     }
 
     /// Hashes a file; `false` if it has more than `most` bytes.
-    fn hash(
+    pub(super) fn hash(
         &mut self,
         path: String,
         mut file: impl Read,

@@ -25,6 +25,8 @@ pub(super) struct Found {
     pub(super) explicit: bool,
     /// For openings: the directory that their files lie in.
     pub(super) files: Option<PathBuf>,
+    /// Whether it is a folder with an extracted pack, which is read as a whole.
+    pub(super) is_folder: bool,
 }
 
 /// Adds a file, or all files below a directory.
@@ -41,6 +43,12 @@ fn walk_directory(
     depth: usize,
     found: &mut Vec<Found>,
 ) -> Result<(), InputError> {
+    if super::folder::is_pack(directory) {
+        // Without a trailing separator, which the names of its files would repeat.
+        add(directory.components().collect(), false, None, found)?;
+        found.last_mut().into_iter().for_each(|it| it.is_folder = true);
+        return Ok(());
+    }
     let read = |source| InputError::Read { path: directory.to_owned(), source };
     let entries = fs::read_dir(directory).map_err(read)?;
     let mut entries = entries.collect::<Result<Vec<_>, _>>().map_err(read)?;
@@ -84,6 +92,6 @@ fn add(
         return Err(InputError::TooManyFiles { limit: FILES_MAX });
     }
     let name = path.display().to_string().replace(std::path::MAIN_SEPARATOR, "/");
-    found.push(Found { name, path, explicit, files });
+    found.push(Found { name, path, explicit, files, is_folder: false });
     Ok(())
 }

@@ -280,6 +280,11 @@ impl EvaluationSet {
         members
     }
 
+    /// Whether the statuses leave a member this purpose.
+    pub(super) fn allows(&self, submission: Uuid, purpose: Purpose) -> bool {
+        self.statuses.get(&submission).is_none_or(|(_, left)| left.contains(&purpose))
+    }
+
     pub(super) fn has_status(&self, submission: Uuid) -> bool {
         self.statuses.contains_key(&submission)
     }

@@ -17,10 +17,9 @@ use super::lists::Listed;
 use super::report::ReleaseReport;
 use super::stored::encoded;
 use super::tally::Tally;
-use super::{
-    MEMBERS, MEMBERSHIP, Options, ReleaseFolder, beside, lines, place_of, the_release, words_about,
-};
+use super::{MEMBERS, MEMBERSHIP, Options, ReleaseFolder, beside, lines, place_of, the_release};
 use crate::verdict::StatementVerdict;
+use crate::verifier::Verifier;
 
 /// A file whose content is proven to be in a release.
 #[derive(Clone, Debug, Serialize)]
@@ -43,6 +42,7 @@ impl ReleaseFolder {
     pub(crate) fn judge_files<'v>(
         &self,
         files: &[PathBuf],
+        verifier: &Verifier,
         verdicts: impl Iterator<Item = (&'v str, &'v StatementVerdict)>,
         options: Options<'_>,
     ) -> ReleaseReport {
@@ -54,7 +54,7 @@ impl ReleaseFolder {
         let proven = self.find(files, stated.release, &tally);
         let proven = proven.map_err(|fault| tally.fault(fault)).unwrap_or_default();
         // Whoever made the proof chose its checkpoint, so that one says nothing of what was cleared anew before it.
-        let words = words_about(TreeSize(0), &own, &stated, (options.followed, options.as_of));
+        let words = self.words_among_inputs(TreeSize(0), &own, &stated, verifier, options);
         let members: BTreeSet<Uuid> = proven.iter().map(|file| file.submission).collect();
         let against: Vec<_> = members.iter().filter_map(|id| words.against(*id)).collect();
         let listed = Listed { taken_back: against.len(), ..Listed::default() };

@@ -7,6 +7,7 @@
 mod attested;
 mod beside;
 pub(crate) mod cache;
+mod documents;
 mod evaluation;
 mod facts;
 mod files;
@@ -66,7 +67,9 @@ pub use self::prove::{ProofFiles, prove};
 pub use self::report::{ReleaseFinding, ReleaseReport, StatusReport};
 use self::scan::Scan;
 pub use self::status::StatusError;
-pub(crate) use self::status::read_status;
+pub(crate) use self::status::omitted_statuses;
+#[doc(hidden)]
+pub use self::status::read_status;
 #[doc(hidden)]
 pub use self::stored::{place_in, stored_path};
 use self::tally::Tally;
@@ -128,6 +131,8 @@ pub(crate) struct Options<'a> {
     /// Whether what contractors signed is left alone.
     pub(crate) skip_attestations: bool,
     pub(crate) handling: &'a Handling,
+    /// The statuses and withdrawals among all inputs, each with the name of its file.
+    pub(crate) changes: &'a [(&'a str, &'a StatementVerdict)],
 }
 
 /// A directory with a release in it.
@@ -185,7 +190,8 @@ impl ReleaseFolder {
             memory.begin(stated.leaf);
         }
         let came_at = taken_along_at(&self.path);
-        let words = words_about(came_at, &own, &stated, (options.followed, options.as_of));
+        let words = self.words_among_inputs(came_at, &own, &stated, verifier, options);
+        documents::check(&self.path, release.purpose, options.handling.is_strict, &tally);
         progress.begin(release.count);
         let keys = keys_known(verifier, &own, options.followed);
         let scan = Scan {
@@ -226,6 +232,30 @@ impl ReleaseFolder {
             // It fails anyway, for a reason of its own.
             _ => Ok(()),
         }
+    }
+
+    /// What all inputs together say about the members since the release.
+    fn words_among_inputs(
+        &self,
+        came_at: TreeSize,
+        own: &[&StatementVerdict],
+        stated: &Stated<'_>,
+        verifier: &Verifier,
+        options: Options<'_>,
+    ) -> Words {
+        let mut words = words_about(came_at, own, stated, (options.followed, options.as_of));
+        let (lineage, until) =
+            (verifier.lineage(), options.as_of.filter(|_| options.followed.is_none()));
+        let others = options.changes.iter().filter(|(name, _)| !self.has_statement(name));
+        let others = others.filter_map(|(_, verdict)| {
+            let Finding::Proven(anchor) = &verdict.finding else { return None };
+            let (origin, index) = (anchor.checkpoint.checkpoint().origin(), anchor.index);
+            let is_relevant = lineage.current(origin) == lineage.current(stated.origin)
+                && (stated.release.judged_at..until.unwrap_or(u64::MAX)).contains(&index.0);
+            is_relevant.then_some((index, *verdict))
+        });
+        words.add_other_inputs(stated.release, others.collect(), came_at.min(stated.proven_at));
+        words
     }
 
     /// Judgements on the statements that lie in the directory.

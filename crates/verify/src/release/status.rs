@@ -7,6 +7,7 @@ use attestry_proof::log::trust::TrustPolicy;
 use attestry_proof::size::{LeafIndex, TreeSize};
 
 use crate::follow::{FollowError, Follower, export};
+use crate::verdict::{Event, Finding, IssuerFact, StatementVerdict};
 
 /// Most bytes of a state file: about a thousand for each submission.
 const MAX_STATUS_BYTES: u64 = 8 << 30;
@@ -40,7 +41,10 @@ pub enum StatusError {
 }
 
 /// Reads a state file or an export of the log's entries. Its checkpoint must meet the policy and reach `as_of`.
-pub(crate) fn read_status(
+///
+/// # Errors
+/// See [`StatusError`].
+pub fn read_status(
     mut from: impl io::Read,
     policy: &TrustPolicy,
     as_of: Option<u64>,
@@ -78,4 +82,25 @@ pub(super) fn require_release(
         true => Ok(()),
         false => Err(StatusError::OtherHistory { origin: followed.origin().to_owned(), index }),
     }
+}
+
+/// The positions of proven statuses that a state reaches past, but for which it has only an earlier status or none.
+pub(crate) fn omitted_statuses<'v>(
+    state: &Follower,
+    verdicts: impl Iterator<Item = &'v StatementVerdict>,
+) -> Vec<u64> {
+    let omitted = |verdict: &StatementVerdict| {
+        let (Finding::Proven(anchor), Some(Event::Status(status, _)), IssuerFact::Service) =
+            (&verdict.finding, &verdict.event, &verdict.standing.issuer)
+        else {
+            return None;
+        };
+        let (origin, index) = (anchor.checkpoint.checkpoint().origin(), anchor.index.0);
+        let is_covered = state.admits(origin)
+            && !state.lineage().is_lost(origin, index)
+            && index < state.size().0;
+        (is_covered && state.words().get(&status.subject.0).is_none_or(|it| it.index < index))
+            .then_some(index)
+    };
+    verdicts.filter_map(omitted).collect()
 }

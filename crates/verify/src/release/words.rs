@@ -2,16 +2,18 @@
 
 use std::collections::HashMap;
 
+use attestry_proof::cose::Subject;
 use attestry_proof::payload::recall::{Disposition, Recall};
 use attestry_proof::payload::release::Release;
 use attestry_proof::payload::status::{Status, SubmissionStatus};
-use attestry_proof::payload::withdrawal::Purpose;
+use attestry_proof::payload::withdrawal::{Purpose, Scope};
 use attestry_proof::size::{LeafIndex, TreeSize};
 use uuid::Uuid;
 
 use super::finding::ReleaseFault;
 use super::report::ReleaseFinding;
 use crate::follow::Follower;
+use crate::verdict::{Event, IssuerFact, StatementVerdict};
 
 /// What is known of submissions since a release was judged.
 #[derive(Debug, Default)]
@@ -22,6 +24,8 @@ pub(super) struct Words {
     followed: HashMap<Uuid, crate::follow::Word>,
     /// What verified statuses demand that a restore lost.
     lost: HashMap<Uuid, ReleaseFinding>,
+    /// The position and the purposes of the newest status in an input other than the release and the log.
+    other_inputs: HashMap<Uuid, (u64, Vec<Purpose>)>,
 }
 
 #[derive(Debug)]
@@ -89,6 +93,50 @@ impl Words {
         }
     }
 
+    /// Adds proven statuses and withdrawals from other inputs, such as a status proof or a pack. As with a log, a suspension that
+    /// had ended when the release was downloaded, at the size `came_at`, does not count.
+    pub(super) fn add_other_inputs(
+        &mut self,
+        release: &Release,
+        mut entries: Vec<(LeafIndex, &StatementVerdict)>,
+        came_at: TreeSize,
+    ) {
+        entries.sort_by_key(|(index, _)| *index);
+        for (index, verdict) in entries {
+            let Some(Subject::Submission(id)) =
+                verdict.described.as_ref().map(|it| it.header.subject)
+            else {
+                continue;
+            };
+            let (status, disposition) = match &verdict.event {
+                Some(Event::Status(said, recall))
+                    if matches!(
+                        verdict.standing.issuer,
+                        IssuerFact::Service | IssuerFact::Vouched
+                    ) =>
+                {
+                    self.other_inputs.insert(id, (index.0, said.purposes.clone()));
+                    let is_cleared = said.purposes.contains(&release.purpose);
+                    let judged = (release.purpose, release.judged_at);
+                    (
+                        said.status,
+                        Disposition::of((said.status, recall.as_deref()), is_cleared, judged),
+                    )
+                }
+                // Only the status that follows a withdrawal says whether copies may be deleted.
+                Some(Event::Withdrawn(scope))
+                    if !matches!(scope, Scope::Purposes(ended) if !ended.contains(&release.purpose))
+                        && self.published.get(&id).is_none_or(|it| it.disposition.is_none()) =>
+                {
+                    (SubmissionStatus::Uncleared, Some(Disposition::Suspended))
+                }
+                _ => continue,
+            };
+            let was_taken_back = disposition.is_some() && index.0 >= came_at.0;
+            self.merge(id, Word { index, status, disposition, was_taken_back });
+        }
+    }
+
     fn merge(&mut self, submission: Uuid, word: Word) {
         let Word { index, status, disposition, was_taken_back } = word;
         self.published
@@ -119,16 +167,25 @@ impl Words {
         }
     }
 
-    /// False if a followed log has a status since the release that leaves the purpose out.
+    /// False if the newest status since the release, in a followed log or in another input, leaves the purpose out.
     pub(super) fn allows(&self, submission: Uuid, purpose: Purpose) -> bool {
-        self.followed.get(&submission).is_none_or(|last| last.allows(Some(purpose)))
+        let followed = self.followed.get(&submission);
+        match self.other_inputs.get(&submission) {
+            Some((index, purposes)) if followed.is_none_or(|it| it.index < *index) => {
+                purposes.contains(&purpose)
+            }
+            _ => followed.is_none_or(|last| last.allows(Some(purpose))),
+        }
     }
 
     /// Whether a member may be missing: its clearance was taken back, even if there is another since,
     /// which may be for other files.
     pub(super) fn was_taken_back(&self, submission: Uuid) -> bool {
         self.lost.contains_key(&submission)
-            || self.published.get(&submission).is_some_and(|word| word.was_taken_back)
+            || self
+                .published
+                .get(&submission)
+                .is_some_and(|it| it.was_taken_back || it.disposition.is_some())
     }
 }
 

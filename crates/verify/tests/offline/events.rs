@@ -80,8 +80,8 @@ fn events_are_counted_not_what_they_concern() {
     assert_eq!(concerned.count(), 6);
     assert_eq!((found.summary.withdrawals, found.summary.revocations), (1, 1));
     let text = found.to_text(false);
-    assert!(line(&text, "Withdrawals").contains(" 1 found;"), "{text}");
-    assert!(line(&text, "Revocations").contains(" 1 found;"), "{text}");
+    assert!(line(&text, "Withdrawals").ends_with(" 1 found"), "{text}");
+    assert!(line(&text, "Revocations").ends_with(" 1 found"), "{text}");
 
     world.enroll(BOB);
     world.rotate(BOB, 12);

@@ -54,14 +54,14 @@ fn the_report_says_whose_word_the_facts_are() {
     assert_eq!(bases(&Released::new().verified(|_| {})), (2, 0), "with payloads");
     let signed = verified(|_, _| {});
     assert_eq!(bases(&signed), (2, 0));
-    assert!(!signed.to_text(false).contains("vouches"));
+    assert!(!signed.to_text(false).contains("the consent, occupation and effort of"));
     let mixed = verified(|signed, (by, leaf)| {
         if by == BOB {
             (signed.by_contractor, signed.by_service) = (None, sign(SERVICE, &signed.facts, leaf));
         }
     });
     assert_eq!(bases(&mixed), (1, 1));
-    assert!(mixed.to_text(false).contains("the service vouches for those of 1"));
+    assert!(mixed.to_text(false).contains("the consent, occupation and effort of 1 member"));
 }
 
 #[test]

@@ -91,7 +91,7 @@ fn what_was_followed_proves_that_nothing_was_taken_back() {
         let status = &the_release(&report).status;
         assert!(report.verified && status.proven, "{}", report.to_json());
         assert_eq!((status.judged_at, status.as_of, status.taken_back), (judged_at, size, 0));
-        assert!(report.to_text(false).contains(&format!("synced from there to size {size}")));
+        assert!(report.to_text(false).contains(&format!("is still cleared at log size {size}")));
     }
     let asked = error(verify(&released, (&state, Some(size + 1)), |_| {}));
     assert!(matches!(asked, StatusError::Older { required, .. } if required.0 == size + 1));

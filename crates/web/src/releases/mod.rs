@@ -9,6 +9,7 @@ mod lineage;
 mod one;
 mod receipt;
 mod removal;
+mod summary;
 mod used;
 mod withdrawals;
 
@@ -45,6 +46,7 @@ pub(super) fn routes() -> Router<AppState> {
         .route("/removals", get(removal::list))
         .route("/removals/{case}", post(removal::acknowledge))
         .route("/removals/{case}/{version}", get(deletion::form).post(deletion::draft))
+        .route("/training-summary", get(summary::show).post(summary::draft))
         .route("/lineage", get(lineage::show).post(lineage::find))
         .route("/lineage/picture", get(lineage::picture))
 }

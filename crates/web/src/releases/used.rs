@@ -18,7 +18,7 @@ use attestry_service::{
     kernel::authorize::{Action, Thing},
     releases::{
         ReleaseTold,
-        uses::{UseTold, named_members},
+        uses::{PURPOSE_CLAUSE, UseTold, check_date, named_members},
     },
 };
 use attestry_store::{ledger::KeyRecord, releases::ReleaseRecord};
@@ -172,7 +172,7 @@ pub(super) async fn draft(
         Err(fault) => return ask(&app, &f, &version, (&typed, Some(fault))),
     };
     match official(&app, key, body.clone()).await {
-        Ok(_) => ask_to_sign(&app, &f, key, &release, body).await,
+        Ok(_) => ask_to_sign(&app, &f, key, &release, body, typed.is("recalled", "yes")).await,
         Err(problem) => match refused(problem.status(), &typed) {
             Some(fault) => ask(&app, &f, &version, (&typed, Some(fault))),
             None => Err(problem),
@@ -187,11 +187,14 @@ async fn ask_to_sign(
     key: &KeyRecord,
     release: &ReleaseTold,
     report: Use,
+    included_recalled: bool,
 ) -> Result<Response, Problem> {
     let (mut exceptions, mut warnings) = (Vec::new(), Vec::new());
-    for (clause, text) in app.service.releases.use_exceptions(&release.record, &report).await? {
+    for (clause, text) in
+        app.service.releases.use_exceptions(&release.record, &report, included_recalled).await?
+    {
         exceptions.push((clause.to_owned(), office::read(clause, &text)?));
-        warnings.push(f.say(if clause == "purpose" {
+        warnings.push(f.say(if clause == PURPOSE_CLAUSE {
             "use-other-purpose"
         } else {
             "use-restricted"
@@ -201,6 +204,7 @@ async fn ask_to_sign(
         warnings.push(f.say("use-exception"));
     }
     if report.members == UsedMembers::All
+        && !included_recalled
         && app.service.releases.release_availability(release).await?.usable < release.said.count
     {
         warnings.push(f.say("use-partly-restricted"));
@@ -259,7 +263,7 @@ fn read(typed: &Typed, release: &ReleaseTold, now: Timestamp) -> Result<Use, Fau
         run: line("run").ok_or(("run", "use-line"))?,
         kind: RunKind::parse(typed.get("kind")).ok_or(("kind", "use-choose"))?,
         model: line("model").ok_or(("model", "use-line"))?,
-        used_at: used_at(typed.get("day"), now).ok_or(("day", "use-day-unclear"))?,
+        used_at: time_of_use(typed.get("day"), release.said.created_at, now)?,
         results: match &results[..] {
             [] => None,
             [one] => Some(one.parse().map_err(|_| ("results", "use-results-unclear"))?),
@@ -270,6 +274,13 @@ fn read(typed: &Typed, release: &ReleaseTold, now: Timestamp) -> Result<Use, Fau
             Some(only) => named_members(only).map_err(|_| ("only", "use-only-unclear"))?,
         },
     })
+}
+
+/// The first moment of a day at which the release existed, or now for today.
+fn time_of_use(day: &str, created_at: Timestamp, now: Timestamp) -> Result<Timestamp, Fault> {
+    let at = used_at(day, now).ok_or(("day", "use-day-unclear"))?;
+    let at = if day_of(at) == day_of(created_at) { at.max(created_at) } else { at };
+    check_date(at, created_at, now).map(|()| at).or(Err(("day", "use-day-early")))
 }
 
 /// The beginning of a day in the past, or now for today; `None` for a day to come.

@@ -74,6 +74,10 @@ passed-members = { $count ->
 ## What was not
 
 not-checked = Nicht geprüft
+believed = Dem Dienst geglaubt
+not-other-files = Die übrigen gewählten Dateien: { $names }. Mit einer Zustandsdatei oder einem Export des Logs vergleicht attestry verify --status
+totals = Summen für eine Zusammenfassung der Trainingsdaten
+limit-totals = der Dienst hat diese Summen signiert; der Text einer Zusammenfassung ist nicht signiert
 not-decisions = Entscheidungen wurden nicht nach den Regeln im Paket wiederholt. Das tut das Programm: attestry verify pack.zip --trust DATEI.
 not-md5 = MD5 in der Ladedatei wurde nicht berechnet, wohl aber SHA-256 derselben Dateien.
 not-notes = Notizen, Zwecke und Zeiten in der Beweiskette sind Angaben des Dienstes, mit dem Verzeichnis signiert.
@@ -310,7 +314,7 @@ not-recalls = Rückrufe und Aussetzungen seit dem Download. Die Seite des Releas
 not-attested-truth = Ob die Erklärungen zutreffen
 not-documents = README.md samt Ladeeinstellungen, croissant.json, provenance.json, files.jsonl, SHA256SUMS, .gitattributes sowie Titel, Sektor und Schema des Berufs in tasks.jsonl
 not-task-texts = Prompts, Bewertungsschemata und Referenzlisten in tasks.jsonl, deren Quelle eine E-Mail oder kein UTF-8 ist (Aufgaben: { $count }). attestry verify prüft sie
-not-vouched = Die eigene Signatur des Auftragnehmers unter Einwilligung, Beruf und Aufwand, wo nur der Dienst dafür bürgt (Einreichungen: { $count })
+not-vouched = Einwilligung, Beruf und Aufwand, wo nur der Dienst dafür bürgt (Einreichungen: { $count })
 not-ignored = Ignorierte Desktop- und Git-Dateien ({ $count }), etwa { $paths }
 
 ## What to do next

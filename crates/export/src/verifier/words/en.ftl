@@ -74,6 +74,10 @@ passed-members = { $count ->
 ## What was not
 
 not-checked = Not checked
+believed = Believed on the service’s word
+not-other-files = The other files that you chose: { $names }. To compare with a state file or a log export, run attestry verify with --status
+totals = Totals for a training-data summary
+limit-totals = the service signed these totals; the text of a summary is not signed
 not-decisions = Clearance decisions were not replayed against the policies in the pack. To replay them, run: attestry verify pack.zip --trust FILE.
 not-md5 = The MD5 hashes in the load file were not recomputed. The SHA-256 hashes of the same files were.
 not-notes = Notes, purposes and logging times in the chain of custody are asserted by the service and signed with the index.
@@ -308,9 +312,9 @@ passed-release-tasks = tasks.jsonl matches the files and attestations, except as
 passed-release-nothing-added = No content was added
 not-recalls = Recalls and suspensions since the download. The release’s page lists them
 not-attested-truth = Whether the attestations are true
-not-documents = README.md with its loader settings, croissant.json, provenance.json, files.jsonl, SHA256SUMS, .gitattributes, and the occupation’s title, sector and scheme in tasks.jsonl
+not-documents = README.md with its loader settings, croissant.json and provenance.json, apart from the purpose that they state; files.jsonl, SHA256SUMS, .gitattributes, and the occupation’s title, sector and scheme in tasks.jsonl
 not-task-texts = Prompts, rubrics and reference lists in tasks.jsonl where the source is an e-mail or is not UTF-8 (tasks: { $count }). attestry verify checks them
-not-vouched = The contractor’s own signature on consent, occupation and effort, where only the service vouches for them (submissions: { $count })
+not-vouched = Consent, occupation and effort, where only the service vouches for them (submissions: { $count })
 not-ignored = Ignored desktop and git files ({ $count }), such as { $paths }
 
 ## What to do next

@@ -2,13 +2,21 @@
 
 use attestry_api::{
     problem::Problem,
-    releases::uses::{LineageInfo, ReleaseLineage, RunQuestion, UseInfo},
+    releases::uses::{
+        LineageInfo, ReleaseLineage, RunQuestion, SignedTotals, TotalsQuestion, UseCheck, UseInfo,
+        UseQuestion,
+    },
 };
-use attestry_proof::size::LeafIndex;
+use attestry_proof::{
+    payload::{consumer::MAX_NAMED, fields::SubmissionId},
+    size::LeafIndex,
+};
+use attestry_service::releases::totals::TotalsOf;
 use axum::{
     Json,
     extract::{Path, Query, State},
 };
+use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde::Deserialize;
 use utoipa::IntoParams;
 use utoipa_axum::{router::OpenApiRouter, routes};
@@ -24,7 +32,11 @@ use crate::{
 };
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(list, find)).routes(routes!(lineage))
+    OpenApiRouter::new()
+        .routes(routes!(list, find))
+        .routes(routes!(check))
+        .routes(routes!(lineage))
+        .routes(routes!(totals))
 }
 
 /// Filter for the list of runs.
@@ -107,4 +119,54 @@ async fn lineage(
         releases: found.releases.iter().map(ReleaseLineage::from).collect(),
         uses: found.uses.iter().map(UseInfo::from).collect(),
     }))
+}
+
+/// Check a usage record before signing it: which of its submissions could not be used (consumers).
+#[utoipa::path(
+    post, path = "/api/v1/use-checks", operation_id = "check_use", tag = "Releases", request_body = UseQuestion,
+    responses(
+        (status = 200, body = UseCheck, description = "What the signer has to know"),
+        (status = 400, body = Problem, description = "Invalid time, or submissions that are not in the release"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "Not a consumer of the program"),
+        (status = 404, body = Problem, description = "No such release"),
+    ),
+    security(("request-token" = []))
+)]
+async fn check(State(app): App, body: SignedBody) -> Result<Json<UseCheck>, Problem> {
+    let UseQuestion { program, version, run, used_at, mut only } = json_body(&body.bytes)?;
+    let used_at =
+        used_at.parse().map_err(|error| Problem::malformed(format!("used_at: {error}")))?;
+    only.sort_unstable();
+    only.dedup();
+    if only.len() > MAX_NAMED {
+        return Err(Problem::malformed(format!("list at most {MAX_NAMED} submissions")));
+    }
+    let (releases, members) =
+        (&app.service.releases, Vec::from_iter(only.into_iter().map(SubmissionId)));
+    let release = releases.release(&body.key, &program, &version).await?;
+    Ok(Json(releases.check_use(&body.key, &release, &run, &members, used_at).await?))
+}
+
+/// Get the signed totals for a training-data summary of one of the caller's models, or of a release.
+#[utoipa::path(
+    post, path = "/api/v1/training-totals", operation_id = "training_totals", tag = "Releases", request_body = TotalsQuestion,
+    responses(
+        (status = 200, body = SignedTotals, description = "The totals"),
+        (status = 400, body = Problem, description = "Neither a model nor a release, or both"),
+        (status = 401, body = Problem, description = "Missing or invalid token"),
+        (status = 403, body = Problem, description = "The caller may not read the program's releases"),
+        (status = 404, body = Problem, description = "No such release, or the caller has recorded no use of the model"),
+    ),
+    security(("request-token" = []))
+)]
+async fn totals(State(app): App, body: SignedBody) -> Result<Json<SignedTotals>, Problem> {
+    let question: TotalsQuestion = json_body(&body.bytes)?;
+    let of = match (&question.model, &question.release) {
+        (Some(model), None) => TotalsOf::Model(model),
+        (None, Some(version)) => TotalsOf::Release(version),
+        _ => return Err(Problem::malformed("name either a model or a release")),
+    };
+    let (totals, proof) = app.service.audit.signed_totals(&body.key, of).await?;
+    Ok(Json(SignedTotals { totals, proof: STANDARD.encode(proof) }))
 }

@@ -1,6 +1,7 @@
 //! Releases, and the submissions chosen for them.
 
 pub(super) mod agreements;
+mod counts;
 mod deferrals;
 pub(super) mod effects;
 pub(super) mod facts;

@@ -5,6 +5,8 @@ use std::io;
 use std::ops::Range;
 
 use attestry_proof::cose::cbor;
+use attestry_proof::hash::Hash;
+use attestry_proof::payload::withdrawal::Purpose;
 use attestry_proof::release::Member;
 use uuid::Uuid;
 
@@ -70,6 +72,19 @@ impl PairIndex {
     #[must_use]
     pub fn positions(&self) -> Vec<u64> {
         self.entries.iter().map(|it| it.position).collect()
+    }
+
+    /// A hash that changes whenever a member loses its clearance, or any one of its purposes. Caches can go by it.
+    #[must_use]
+    pub fn permissions(&self) -> Hash {
+        let (Pairs { words, set, .. }, mut bytes) = (&self.pairs, Vec::new());
+        for Entry { position, member: Member { submission, .. }, .. } in &self.entries {
+            let allows =
+                |it: &Purpose| words.allows(*submission, *it) && set.allows(*submission, *it);
+            bytes.extend(position.to_be_bytes());
+            bytes.extend(Purpose::ALL.iter().map(|it| u8::from(allows(it))));
+        }
+        Hash::of(&bytes)
     }
 
     /// What the lists show about the other members, and about files that belong to none.

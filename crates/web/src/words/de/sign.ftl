@@ -12,6 +12,7 @@ sign-consumers = Was Datennutzer erhalten
 sign-consumers-get = Wird diese Arbeit freigegeben und in ein Release aufgenommen, erhalten Datennutzer diese Dateien unter diesen Namen, samt den von Ihnen gewählten Ersatznamen.
 sign-consumers-typed = enthält Text, den Sie eingegeben oder eingefügt haben
 sign-consumers-facts = Außerdem erhalten sie Ihren öffentlichen Schlüssel, die Zeitpunkte Ihrer Signaturen, den erlaubten Zweck und die folgenden Angaben. Sie signieren auch diese Angaben.
+sign-consumers-totals = Datennutzer erhalten auf Anfrage Summen über mindestens fünf Auftragnehmer, die Ihre Antworten nicht verraten: zu Eigentum, personenbezogenen Daten, Inhalten Dritter, KI-Nutzung, Schwärzung und Prüfung.
 sign-consumers-never = Ihren Namen, Ihre E-Mail-Adresse, den Titel und Ihre übrigen Antworten erhalten Datennutzer nicht, sofern diese nicht in den Dateien oder deren Namen vorkommen.
 sign-go = Signieren
 sign-busy = Signiert und prüft die Quittungen …

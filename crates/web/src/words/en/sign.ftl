@@ -12,6 +12,7 @@ sign-consumers = What consumers receive
 sign-consumers-get = If this work is cleared and released, consumers receive these files under these names, including any stand-ins that you chose.
 sign-consumers-typed = contains text that you typed or pasted
 sign-consumers-facts = They also receive your public key, the times at which you signed, what the work is cleared for, and the following facts. You sign these facts too.
+sign-consumers-totals = Consumers can get totals over at least five contractors, which do not reveal your answers: on ownership, personal data, third-party content, AI use, redaction and review.
 sign-consumers-never = Consumers do not receive your name, your e-mail address, the title or your other answers, unless these appear in the files or their names.
 sign-go = Sign
 sign-busy = Signing and verifying receipts …

@@ -1,0 +1,172 @@
+//! Training-data summaries: their totals are true, and no two of them tell one contractor's answers.
+
+use reqwest::Method;
+use serde_json::{Value, json};
+use uuid::Uuid;
+
+use crate::{
+    api::{
+        flags::Office,
+        sessions::sign_in,
+        support::{Member, Server, Work, fsck, lab::Lab},
+    },
+    cli::{
+        page::verdict_on,
+        support::{DONE, REFUSED, USAGE, text},
+    },
+};
+
+const AI: (&str, &str) = (
+    r#"ai_assistance = "none""#,
+    r#"ai_assistance = { used = { tools = ["A model"], extent = "The draft." } }"#,
+);
+const PERSONAL: (&str, &str) = (
+    r#"personal_data = "removed""#,
+    r#"personal_data = { present = { what = "A name.", basis = "Consent." } }"#,
+);
+
+/// Cleared work of a new contractor.
+async fn submit(office: &Office, number: usize, changes: &[(&str, &str)]) -> (Work, Member) {
+    let server = &office.scene.server;
+    let owner = server.person(&["contractor"], &format!("c{number}@example.org")).await;
+    let work = changes
+        .iter()
+        .fold(Work::stored(server, &owner).await, |work, (from, to)| work.answering(from, to));
+    work.attest(server, &owner).await;
+    office.accept(&work, &owner).await;
+    (work, owner)
+}
+
+async fn release(server: &Server, admin: &Member, version: &str, only: Option<&[Uuid]>) {
+    server.settle().await;
+    let body = json!({ "version": version, "purpose": "training", "submissions": only });
+    server.post("/api/v1/programs/pilot/releases").json(&body).by(admin).send().await.status(201);
+}
+
+async fn dataset(server: &Server, by: &Member, question: Value) -> Value {
+    let answer = server.post("/api/v1/training-totals").json(&question).by(by).send().await;
+    answer.status(200).json()["totals"]["datasets"][0].take()
+}
+
+fn bounds(dataset: &Value, topic: &str) -> [u64; 2] {
+    ["at_least", "at_most"].map(|end| dataset["counts"][topic][end].as_u64().unwrap())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn totals_equal_the_answers_and_no_comparison_reveals_one() {
+    let office = Office::on(Server::start().await).await;
+    let server = &office.scene.server;
+    let admin = server.person(&["admin"], "eve@example.org").await;
+    let consumer = server.person(&["consumer"], "lab@example.org").await;
+    let answers: [&[(&str, &str)]; 6] = [&[AI], &[AI, PERSONAL], &[AI], &[PERSONAL], &[], &[]];
+    let (mut works, mut ids) = (Vec::new(), Vec::new());
+    for (number, changes) in answers.iter().enumerate() {
+        works.push(submit(&office, number, changes).await);
+        ids.push(works[number].0.id);
+    }
+    release(server, &admin, "1.0", None).await;
+    let first = dataset(server, &consumer, json!({ "release": "1.0" })).await;
+    for (topic, change) in [("ai-assistance", AI), ("personal-data-kept", PERSONAL)] {
+        let count = answers.iter().filter(|it| it.contains(&change)).count() as u64;
+        assert_eq!(bounds(&first, topic), [count; 2], "{topic}");
+    }
+    // An exact zero, or an exact six, would be everyone's answer.
+    let extremes =
+        ["third-party-content", "reviewed", "on-the-job", "file:text"].map(|it| bounds(&first, it));
+    assert_eq!(extremes, [[0, 1], [5, 6], [6, 6], [6, 6]]);
+    assert_eq!(
+        (&first["submissions"], &first["files"]["at_least"], &first["first_used"]),
+        (&json!(6), &json!(12), &Value::Null)
+    );
+
+    // Leaving out a contractor who answered yes gives the same totals as leaving out one who answered no.
+    release(server, &admin, "without-yes", Some(&ids[1..])).await;
+    release(server, &admin, "without-no", Some(&ids[..5])).await;
+    let without_yes = dataset(server, &consumer, json!({ "release": "without-yes" })).await;
+    assert_eq!(
+        without_yes["counts"],
+        dataset(server, &consumer, json!({ "release": "without-no" })).await["counts"]
+    );
+    assert_eq!(bounds(&without_yes, "ai-assistance"), [2, 3]);
+    // So does adding one.
+    submit(&office, 6, &[AI]).await;
+    release(server, &admin, "1.1", None).await;
+    let later = dataset(server, &consumer, json!({ "release": "1.1" })).await;
+    assert_eq!(
+        ["ai-assistance", "personal-data-kept"].map(|it| bounds(&later, it)),
+        [[3, 4], [2, 3]]
+    );
+
+    let lab = Lab::of(server, &consumer).await;
+    lab.write("one.txt", ids[0].to_string());
+    lab.run("use pilot 1.0 --run a --model Finch --yes").exits(DONE);
+    lab.run("use pilot without-no --run b --model Finch --yes").exits(DONE);
+    lab.run("use pilot 1.0 --run c --model probe --only one.txt --yes").exits(DONE);
+    assert_eq!(
+        bounds(&dataset(server, &consumer, json!({ "model": "probe" })).await, "ai-assistance"),
+        [0, 1]
+    );
+
+    // An erasure is a later removal, and changes no count.
+    let case = office.scene.objected(&works[0].0).await;
+    office.scene.reaches(case, "closed").await;
+    let draft = lab.run("--json summary --model finch --out draft").exits(DONE).json();
+    let model = &draft["totals"]["datasets"][0];
+    assert_eq!((&model["counts"], &model["submissions"]), (&first["counts"], &json!(6)));
+    assert_eq!(
+        (&model["restricted"], &model["purpose"]),
+        (&json!({ "recalled": 1 }), &json!("training"))
+    );
+    assert!(model["first_used"].is_string());
+    lab.run("use pilot 1.0 --run d --model later --yes").exits(DONE);
+    let after = dataset(server, &consumer, json!({ "model": "later" })).await;
+    assert_eq!((&after["submissions"], &after["removed_before_use"]), (&json!(5), &json!(1)));
+
+    let items = draft["datasets"][0]["items"].as_array().unwrap();
+    let mut paragraphs = Vec::from_iter(items.iter().filter_map(|it| it["california"].as_u64()));
+    paragraphs.sort_unstable();
+    assert_eq!(paragraphs, Vec::from_iter(1..=12));
+    assert!(
+        items.iter().all(|it| it["facts"][0]["source"].is_string() || it["to_fill_in"].is_string())
+    );
+    let markdown = String::from_utf8(lab.read("draft/summary.md")).unwrap();
+    assert!(
+        markdown.contains("generative model: 3 of 6 submissions. (Source: contractors"),
+        "{markdown}"
+    );
+    lab.run("summary --model finch --out draft").exits(USAGE).says("already exists");
+
+    lab.offline("verify draft/totals.cose")
+        .exits(DONE)
+        .prints("the service signed totals for the model Finch");
+    verdict_on(text(&lab.path("draft/totals.cose")), text(&lab.path("log.policy")))
+        .verified()
+        .shows("ai-assistance3");
+    let mut forged = lab.read("draft/totals.cose");
+    let at = forged.windows(15).position(|it| it == br#""submissions":6"#).unwrap();
+    forged[at + 14] = b'7';
+    lab.write("forged.cose", forged);
+    lab.offline("verify forged.cose").exits(REFUSED);
+
+    let other = server.person(&["consumer"], "other@example.org").await;
+    let refusal = async |model| {
+        server
+            .post("/api/v1/training-totals")
+            .json(&json!({ "model": model }))
+            .by(&other)
+            .send()
+            .await
+            .status(404)
+            .body
+    };
+    assert_eq!(refusal("Finch").await, refusal("unknown").await);
+    let session = sign_in(server, &consumer).await;
+    let page = session
+        .call(server, Method::GET, "/training-summary?release=1.0")
+        .send()
+        .await
+        .status(200)
+        .body;
+    assert!(String::from_utf8(page).unwrap().contains("generative model: 3 of 6 submissions."));
+    fsck(office.scene.server).await;
+}
