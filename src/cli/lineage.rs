@@ -75,7 +75,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
 fn tell_run(found: &[Touched], output: &Output) {
     for Touched { used, submissions } in found {
         output.line(format_args!("  {}", describe_use(used)));
-        let which = if used.only.is_some() { "of its submissions" } else { "submissions (all)" };
+        let which = if used.only.is_some() {
+            "of its submissions"
+        } else {
+            "submissions (the whole release; the run may have left out any that were suspended or recalled by then)"
+        };
         output.line(format_args!(
             "  ← {}: {} {which}",
             describe_release(&used.release),

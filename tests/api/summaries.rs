@@ -8,7 +8,8 @@ use crate::{
     api::{
         flags::Office,
         sessions::sign_in,
-        support::{Member, Server, Work, fsck, lab::Lab},
+        support::{Member, Server, Work, fsck, hold, hold_on, hold_release, lab::Lab},
+        takedown::matter_id,
     },
     cli::{
         page::verdict_on,
@@ -169,4 +170,69 @@ async fn totals_equal_the_answers_and_no_comparison_reveals_one() {
         .body;
     assert!(String::from_utf8(page).unwrap().contains("generative model: 3 of 6 submissions."));
     fsck(office.scene.server).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn totals_stay_true_after_an_amendment_a_hold_and_an_exception() {
+    let office = Office::on(Server::start().await).await;
+    let (server, officer) = (&office.scene.server, &office.scene.first);
+    let admin = server.person(&["admin"], "eve@example.org").await;
+    let consumer = server.person(&["consumer"], "lab@example.org").await;
+    let mut works = Vec::new();
+    for number in 0..5 {
+        works.push(submit(&office, number, if number < 2 { &[AI] } else { &[] }).await);
+    }
+    release(server, &admin, "1.0", None).await;
+    let first = dataset(server, &consumer, json!({ "release": "1.0" })).await;
+    assert_eq!(bounds(&first, "ai-assistance"), [2, 2]);
+    let lab = Lab::of(server, &consumer).await;
+    lab.run("release export pilot 1.0 old").exits(DONE);
+    let (work, owner) = works.pop().unwrap();
+    let (id, work) = (
+        work.id,
+        work.answering(AI.0, AI.1).answering(r#"on_the_job = "yes""#, r#"on_the_job = "no""#),
+    );
+    work.attest(server, &owner).await;
+    office.accept(&work, &owner).await;
+    office.waive(officer, (&work, &owner), &["not-on-the-job"]).await.status(201);
+    release(server, &admin, "1.1", None).await;
+    let amended = dataset(server, &consumer, json!({ "release": "1.1" })).await;
+    assert_eq!(["ai-assistance", "on-the-job"].map(|it| bounds(&amended, it)), [[1, 3], [4, 4]]);
+    assert_eq!((&amended["submissions"], &amended["uncounted"]), (&json!(5), &json!(0)));
+    assert_eq!(
+        dataset(server, &consumer, json!({ "release": "1.0" })).await["counts"],
+        first["counts"]
+    );
+    lab.run(&format!("status {id} --proof amended.cose")).exits(DONE);
+    let verdict = lab.offline("verify old amended.cose").exits(DONE).stdout;
+    assert!(verdict.lines().last().unwrap().contains("may be for amended files"), "{verdict}");
+
+    let matter = matter_id();
+    server
+        .send(&hold(server, officer, matter, hold_on(&[works[0].0.id])), officer)
+        .await
+        .status(201);
+    server.settle().await;
+    lab.run("use pilot 1.1 --run held --model held --yes").exits(DONE).says("1 of the release's");
+    lab.run("lineage --run held").exits(DONE).prints("may have left out");
+    let counted = async |model| {
+        dataset(server, &consumer, json!({ "model": model })).await["submissions"].take()
+    };
+    assert_eq!(counted("held").await, 4);
+    server.send(&hold_release(server, officer, matter), officer).await.status(201);
+    server.settle().await;
+    lab.run("use pilot 1.1 --run free --model free --yes").exits(DONE);
+    assert_eq!([counted("held").await, counted("free").await], [4, 5]);
+
+    lab.run("use pilot 1.1 --run other --model other --kind evaluation --included-recalled --yes")
+        .exits(DONE);
+    let draft = lab.run("--json summary --model other --out draft").exits(DONE).stdout;
+    for exception in
+        ["used a release for a purpose that it does not permit", "included work that was already"]
+    {
+        assert!(
+            draft.contains(&format!("in 1 of 1 usage records, the run {exception}")),
+            "{draft}"
+        );
+    }
 }

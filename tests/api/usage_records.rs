@@ -65,6 +65,9 @@ async fn kind_date_and_recalls_are_signed_as_they_are() {
         lab.run(&format!("use pilot 1.0 --model m --yes --included-recalled --run {run}"))
     };
     again("whole").exits(DONE).prints("already recorded");
+    lab.run(&format!("use pilot 1.0 --model m --yes --run whole --at {created}"))
+        .exits(DONE)
+        .says("the time was not changed");
     again("plain").exits(REFUSED).says("does not say that it included recalled work");
     lab.run("use pilot 1.0 --model m --yes --run warned").exits(DONE).says("--included-recalled");
 }

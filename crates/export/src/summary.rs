@@ -24,7 +24,7 @@ pub const PROOF: &str = "totals.cose";
 pub const NOTES: [&str; 4] = [
     "This is a draft for counsel, and not legal advice. It covers only data from this program, and for a model only the uses that you recorded.",
     "Declarations are what contractors signed. Nobody has proven that they are true.",
-    "A range stands where an exact number could reveal one contractor's answers, or where only part of a group of submissions was used. The true number is within the range. A submission is counted as it was first released.",
+    "A range stands where an exact number could reveal one contractor's answers, or where only part of a group of submissions was used. The true number is within the range. A submission is counted once, as it is in the newest release that was used. If it was amended after its first release, its answers count as unknown.",
     "The service signed the totals, in totals.cose, but not this text.",
 ];
 
@@ -127,9 +127,7 @@ pub fn items(totals: &Totals, dataset: &Dataset) -> Vec<Item> {
             .ask("Your name and contact details, the model's versions, and when it was placed on the market."),
         declared(sources, topic::OWNED_BY_OTHERS, "Owned wholly or partly by someone other than the contractor")
             .ask("The legal name of the program's operator, and whether it collected the work on your behalf."),
-        Item::new("purpose", "Purpose", Some(2), None)
-            .fact(if totals.model.is_some() { LAB } else { SERVICE }, format!("The data is for {}.", dataset.purpose))
-            .ask("How the data serves the intended purpose of your system."),
+        purpose(totals, dataset),
         size(dataset),
         types(dataset),
         declared(rights, topic::THIRD_PARTY_CONTENT, "Declared to contain third-party content")
@@ -150,6 +148,32 @@ pub fn items(totals: &Totals, dataset: &Dataset) -> Vec<Item> {
     ]
 }
 
+fn purpose(totals: &Totals, dataset: &Dataset) -> Item {
+    let Dataset { purpose, usage_records, records_against_purpose, records_with_recalled, .. } =
+        dataset;
+    let item = Item::new("purpose", "Purpose", Some(2), None);
+    let mut item = if totals.model.is_some() {
+        item.fact(LAB, format!("The data was used for {purpose}."))
+    } else {
+        item.fact(SERVICE, format!("The release is for {purpose}."))
+    };
+    for (count, what) in [
+        (
+            records_against_purpose,
+            "used a release for a purpose that it does not permit, and that its contractors may have refused",
+        ),
+        (records_with_recalled, "included work that was already suspended, recalled or superseded"),
+    ] {
+        if *count > 0 {
+            item = item.fact(
+                LAB,
+                format!("Exception: in {count} of {usage_records} usage records, the run {what}."),
+            );
+        }
+    }
+    item.ask("How the data serves the intended purpose of your system.")
+}
+
 fn size(dataset: &Dataset) -> Item {
     let Dataset { submissions, files, bytes, uncounted, removed_before_use, .. } = dataset;
     let mut item = Item::new("size", "Number of data points", Some(3), Some("1.3"))
@@ -166,7 +190,7 @@ fn size(dataset: &Dataset) -> Item {
     }
     if *removed_before_use > 0 {
         let text = format!(
-            "Further submissions that were suspended or recalled before the use, and that you therefore left out: {removed_before_use}."
+            "Further submissions that you did not have at the time of use, or left out because they were suspended or recalled: {removed_before_use}."
         );
         item = item.fact(LAB, text);
     }

@@ -109,13 +109,17 @@ pub struct Dataset {
     pub releases: Vec<String>,
     /// The lab's usage records.
     pub usage_records: u64,
-    /// The earliest date in those records that is possible.
+    /// Those of a run of another kind than its release is for.
+    pub records_against_purpose: u64,
+    /// Those that say that the run included suspended, recalled or superseded work.
+    pub records_with_recalled: u64,
+    /// The earliest date in the records that is possible.
     pub first_used: Option<Timestamp>,
     /// The latest such date.
     pub last_used: Option<Timestamp>,
     /// The submissions.
     pub submissions: u64,
-    /// Further members that the lab signed it had removed before the use.
+    /// Further members that the lab did not have, or signed that it had removed, at the time of use.
     pub removed_before_use: u64,
     /// Submissions whose answers and files could not be read, for example because they had been erased.
     pub uncounted: u64,

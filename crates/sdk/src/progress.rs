@@ -167,13 +167,16 @@ pub enum Warning {
     MembersNotUsed(u64),
     /// The service is too old to say whether the members in a usage record were recalled.
     RecallsNotChecked,
+    /// A run was already recorded with this other time, which stays.
+    RecordedTimeKept(String),
 }
 
 impl fmt::Display for Warning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::UseException(text) => write!(f, "the record takes an exception, which the program's legal officers will see: {text}"),
-            Self::MembersNotUsed(count) => write!(f, "{count} of the release's submissions may no longer be used. The record says that the run left them out once they were suspended or recalled; if it did not, use --included-recalled"),
+            Self::MembersNotUsed(count) => write!(f, "{count} of the release's submissions were suspended or recalled at the time of use. The record says that the run left them out; if it did not, use --included-recalled"),
+            Self::RecordedTimeKept(time) => write!(f, "the time was not changed: this run is already recorded as used at {time}. To sign another time, record it under another name"),
             Self::RecallsNotChecked => f.write_str("this service cannot say whether the run's submissions were recalled; if any was, use --included-recalled"),
             Self::StatusesLost(lost) => crate::sync::describe_lost(lost, f),
             Self::EvidenceNotSaved(reason) => write!(f, "the signed statement of a recall was not saved beside the state file, so the next run tries again: {reason}"),

@@ -150,6 +150,11 @@ pub async fn record_use(
                     ))
                     .into());
                 }
+                if let (Some(asked), Ok(recorded)) = (run.used_at, existing.used_at.parse::<Timestamp>())
+                    && asked != recorded
+                {
+                    progress.emit(Event::Warning(&Warning::RecordedTimeKept(recorded.to_string())));
+                }
                 return Ok(RecordedUse::Existing(existing));
             }
             let exceptions = exceptions(client, &release, &body, run.included_recalled, signing, progress).await?;

@@ -38,6 +38,9 @@ pub fn print_lineage(lineage: &LineageInfo, output: &Output) {
         }
         for used in lineage.uses.iter().filter(|used| used.release == *release) {
             output.line(format_args!("      → {}", describe_use(used)));
+            if used.only.is_none() {
+                output.line("        of the whole release; it may have left this submission out if that was suspended or recalled by then");
+            }
         }
     }
 }

@@ -249,7 +249,10 @@ impl List<'_> {
         let is_loose =
             |name: &&String| !Path::new(name).ancestors().any(|it| containers.contains(it));
         if report.statements.iter().map(|it| &it.file).any(|name| is_loose(&name)) {
-            let text = match report.log {
+            let text = match &report.log {
+                Some(log) if log.is_used => {
+                    "statements outside a pack or release were not compared with the log"
+                }
                 Some(_) => "completeness was not checked: --status takes a pack or release",
                 None => {
                     "other entries of the log, such as revocations and withdrawals, were not checked"

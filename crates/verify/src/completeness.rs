@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use attestry_proof::cose::Subject;
 use attestry_proof::pack::{Evidence, PackIndex};
+use attestry_proof::payload::withdrawal::Purpose;
 
 use serde::Serialize;
 use uuid::Uuid;
@@ -205,7 +206,13 @@ impl Completeness {
             self.summary += &format!("; later entries about the submission: {count}");
         }
         if let Some(word) = later {
-            self.summary += &format!("; its status is {} since entry {}", word.status, word.index);
+            let allowed = Purpose::ALL.iter().filter(|it| word.allows(Some(**it)));
+            let only = match Vec::from_iter(allowed.map(|it| it.as_str())).join(", ") {
+                purposes if purposes.is_empty() => purposes,
+                purposes => format!(" for {purposes}"),
+            };
+            self.summary +=
+                &format!("; its status is {}{only} since entry {}", word.status, word.index);
         }
         for lost in state.lost_statuses_of(index.subject.0) {
             self.summary += &format!("; {lost}");

@@ -257,7 +257,12 @@ Some(SubmissionStatus::Uncleared) => "was not cleared for any use (this status d
         };
         let later = self
             .later_status
-            .map(|it| format!(", but its status has since been set to {it}"))
+            .map(|it| match it {
+                SubmissionStatus::Cleared => {
+                    ", but that is outdated: its newest status may clear it for other purposes or files".to_owned()
+                }
+                _ => format!(", but its status has since been set to {it}"),
+            })
             .unwrap_or_default();
         format!("as of {as_of}, submission {submission} {status}{later}")
     }

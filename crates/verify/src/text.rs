@@ -174,7 +174,11 @@ impl Text {
 
     fn events(&mut self, report: &Report) {
         let summary = report.summary;
-        let mut revocations = format!("{} found", summary.revocations);
+        let found = |count| match count {
+            0 => "none among these statements".to_owned(),
+            _ => format!("{count} found"),
+        };
+        let mut revocations = found(summary.revocations);
         if summary.rotations > 0 {
             let _ = write!(revocations, ", {} by key replacement", summary.rotations);
         }
@@ -189,7 +193,7 @@ impl Text {
         for (label, text) in report.caveats.lines() {
             self.item(label, &text);
         }
-        let mut withdrawals = format!("{} found", summary.withdrawals);
+        let mut withdrawals = found(summary.withdrawals);
         if summary.partial_withdrawals > 0 {
             let partial = summary.partial_withdrawals;
             let _ = write!(withdrawals, ", {partial} of them for some purposes only");

@@ -125,7 +125,7 @@ pub struct UseQuestion {
 pub struct UseCheck {
     /// How many of the listed members were suspended, recalled or superseded at the time of use.
     pub restricted: u64,
-    /// Without a list: how many members of the release may not be used now.
+    /// Without a list: how many members of the release could not be used at that time, and still cannot.
     pub unavailable: u64,
     /// Whether the caller's earlier record of this run and release says that it included such members.
     pub recorded_with_recalled: bool,

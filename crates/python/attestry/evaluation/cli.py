@@ -56,7 +56,7 @@ def _parser() -> ArgumentParser:
         if command is not _check:
             sub.add_argument("--passphrase-file", metavar="FILE", help="a file with your key's passphrase")
         if command in (_check, _compare):
-            sub.add_argument("--status", type=Path, metavar="FILE", help="a state file or log export of `attestry sync`")
+            sub.add_argument("--status", type=Path, metavar="FILE", help="a state file or export of `attestry sync`")
         if command in (_regrade, _run):
             sub.add_argument("--judge", required=True, metavar="MODEL", help="the Inspect model that grades")
             sub.add_argument("--judge-characters", type=int, metavar="N", help="its limit for each deliverable")

@@ -91,6 +91,13 @@ impl ReleaseHistory {
         later.all(|it| self.delivered(it, member, statuses).is_none())
     }
 
+    /// Whether a lab downloaded the release before a position, and the members of each such download are on record.
+    pub(crate) fn lists_downloads(&self, lab: Thumbprint, before: LeafIndex) -> bool {
+        let mut own =
+            self.downloads.iter().filter(|it| it.lab == lab && it.index < before).peekable();
+        own.peek().is_some() && own.all(|it| it.delivery.is_some())
+    }
+
     /// How certain it is that the run in the entry at `index` used a member; `None` if the records rule that out.
     pub(crate) fn used(
         &self,

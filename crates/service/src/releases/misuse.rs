@@ -75,7 +75,12 @@ impl ReleasesService {
             let page = self.members_after(record.id, after, MEMBERS_PER_PAGE).await?;
             let Some(last) = page.last() else { break };
             after = Some(last.member.submission);
-            check.unavailable += page.iter().filter(|it| !it.current).count() as u64;
+            let unavailable: Vec<_> = page
+                .iter()
+                .filter(|it| !it.current)
+                .map(|it| SubmissionId(it.member.submission))
+                .collect();
+            check.unavailable += self.count_restricted(record, &unavailable, used_at).await?;
         }
         for earlier in self.uses(caller, Some(run), LeafIndex(u64::MAX)).await? {
             if earlier.by == caller.key.thumbprint() && earlier.release.id == record.id {
@@ -106,37 +111,52 @@ impl ReleasesService {
         members: &[SubmissionId],
         at: Timestamp,
     ) -> Result<u64, ServiceError> {
-        let mut each = Vec::new();
+        let (moments, mut each) = ([(at, LeafIndex(u64::MAX))], Vec::new());
         for id in members {
-            each.push(self.was_restricted(id.0, release, at, LeafIndex(u64::MAX)));
+            each.push(self.was_restricted(id.0, release, &moments));
         }
         Ok(try_in_sets(each).await?.into_iter().map(u64::from).sum())
     }
 
-    /// Whether a member was suspended, recalled or superseded at a time, by a status that was logged before a position.
+    /// Whether a member was suspended, recalled or superseded at each of these times, by a status that was logged before its position.
     pub(super) async fn was_restricted(
         &self,
         submission: Uuid,
         release: &ReleaseRecord,
-        at: Timestamp,
-        before: LeafIndex,
+        moments: &[(Timestamp, LeafIndex)],
     ) -> Result<bool, ServiceError> {
-        let (mut in_effect, mut is_newest) = (None, false);
+        let mut statuses = Vec::new();
         let kinds = Kinds::OfService(&[StatementKind::Status]);
         self.kernel
             .visit_payloads_among(submission, kinds, |entry, payload, _| {
-                let Payload::Status(status) = payload else { return };
-                is_newest = status.body().effective_at <= at && entry.index < before;
-                if is_newest && entry.index > release.index {
-                    in_effect = Some(status);
+                if let Payload::Status(status) = payload {
+                    statuses.push((entry.index, status));
                 }
             })
             .await?;
-        if is_newest {
-            return Ok(self.restriction(submission, release).await?.is_some());
+        let mut in_effect = BTreeSet::new();
+        for (at, before) in moments {
+            let found = statuses
+                .iter()
+                .rposition(|(index, it)| it.body().effective_at <= *at && index < before);
+            let Some(position) = found else { return Ok(false) };
+            in_effect.insert(position);
         }
-        let Some(status) = in_effect else { return Ok(false) };
-        Ok(disposition_in(&self.kernel.exact_status(status).await?, release).is_some())
+        let count = statuses.len();
+        for (position, (index, status)) in statuses.into_iter().enumerate() {
+            let is_restricted = if !in_effect.contains(&position) {
+                continue;
+            } else if position + 1 == count {
+                self.restriction(submission, release).await?.is_some()
+            } else {
+                index > release.index
+                    && disposition_in(&self.kernel.exact_status(status).await?, release).is_some()
+            };
+            if !is_restricted {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     /// The effects that queue the e-mails about a report; none if the use was permitted.

@@ -16,6 +16,24 @@ impl List<'_> {
                 Some(files) => self.file_proof(release, files),
                 None => self.release(release),
             }
+            self.newer_statuses(release);
+        }
+    }
+
+    /// A status does not name its files, and only the statuses before it show whether they were amended.
+    fn newer_statuses(&mut self, release: &ReleaseReport) {
+        for proof in self.report.status_proofs.iter().filter(|it| !it.purposes.is_empty()) {
+            let Some(entry) = proof.claim.status_entry.filter(|it| *it >= release.status.as_of)
+            else {
+                continue;
+            };
+            let text = format!(
+                "the status of {} is newer than the release and may be for amended files; a log export that reaches entry {entry} would show that",
+                proof.submission
+            );
+            self.add("newer-status", Basis::NotChecked, text)
+                .about(&release.directory)
+                .in_headline();
         }
     }
 
@@ -95,7 +113,7 @@ impl List<'_> {
         }
         let Some(facts) = self.report.release_facts.iter().find(|it| it.directory == directory)
         else {
-            let text = "the contractors' attestations were not checked";
+            let text = "the contractors' attestations were not checked, nor the purposes and other facts that tasks.jsonl takes from them";
             return self
                 .add("attestations", Basis::NotChecked, text)
                 .about(directory)

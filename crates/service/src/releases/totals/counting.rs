@@ -1,6 +1,6 @@
-//! Counts the answers about the submissions that a release is the first to have.
+//! Counts the submissions that a release is the first to have, and those that were amended since their first count.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use attestry_export::card::kind_of;
 use attestry_proof::{
@@ -96,16 +96,19 @@ impl ReleasesService {
         }
         let _alone = self.counting.lock().await;
         let Some(release) = store.uncounted_release(program).await? else { return Ok(false) };
-        let earlier = self.groups(&release.program).await?;
-        let counted: HashSet<_> = earlier.into_iter().flat_map(|it| it.members).collect();
+        let mut counted = HashMap::new();
+        for group in self.groups(&release.program).await?.into_iter().filter(|it| !it.is_amended) {
+            counted.extend(group.members.into_iter().map(|id| (id, group.release)));
+        }
         let (mut answers, mut after) = (Vec::new(), None);
         loop {
             let page = self.members_after(release.id, after, MEMBERS_PER_PAGE).await?;
             let Some(last) = page.last() else { break };
             after = Some(last.member.submission);
             let mut reading = Vec::new();
-            for record in page.iter().filter(|it| !counted.contains(&it.member.submission)) {
-                reading.push(self.answers_about(&record.member, &release));
+            for record in &page {
+                let counted_at = counted.get(&record.member.submission).copied();
+                reading.push(self.answers_about(&record.member, &release, counted_at));
             }
             for read in in_sets(reading).await {
                 match read {
@@ -120,7 +123,7 @@ impl ReleasesService {
             }
         }
         // If another node was quicker, its counts stay, and only those are ever shown.
-        store.keep_counts(release.id, &encode(&groups_of(answers))?).await?;
+        store.keep_counts(release.id, &encode(&groups_of(answers, release.index.0))?).await?;
         Ok(true)
     }
 
@@ -132,29 +135,31 @@ impl ReleasesService {
         Ok(groups)
     }
 
-    /// What was signed about a member before the release; `None` if that is erased.
+    /// What was signed about a member before the release; `None` if that is erased, or unchanged since the position `counted_at`.
     async fn answers_about(
         &self,
         member: &Member,
         release: &ReleaseRecord,
+        counted_at: Option<u64>,
     ) -> Result<Option<Answers>, ServiceError> {
         let submission = member.submission;
         let Some(record) = self.kernel.ledger.submission(submission).await? else {
             return Ok(None);
         };
-        let mut newest: Vec<Payload> = Vec::new();
+        let (mut newest, mut is_new) = (Vec::<Payload>::new(), false);
         self.kernel
             .visit_payloads_among(submission, Kinds::Only(&COUNTED), |entry, payload, _| {
                 if entry.index < release.index && payload.waiver().is_none() {
                     newest.retain(|it| it.kind() != payload.kind());
                     newest.push(payload);
+                    is_new |= Some(entry.index.0) > counted_at;
                 }
             })
             .await?;
         let own_work = newest
             .iter()
             .find_map(|it| if let Payload::OwnWork(said) = it { Some(said) } else { None });
-        let Some(own_work) = own_work else { return Ok(None) };
+        let Some(own_work) = own_work.filter(|_| is_new) else { return Ok(None) };
         let person = self.kernel.key(record.owner).await?.person;
         let (lists, _turn) = self.openings_of(member, false).await?;
         let files = || lists.request.files().iter().chain(lists.deliverable.files());
@@ -162,6 +167,7 @@ impl ReleasesService {
         Ok(Some(Answers {
             submission,
             contractor: person.map_or(record.owner.0, |it| Hash::of(it.as_bytes())),
+            is_amended: counted_at.is_some(),
             allows_training: own_work.body().consent.training == Consent::Granted,
             signed_at: own_work.envelope().stated_at,
             topics: newest

@@ -2,7 +2,8 @@
 //!
 //! A lab chooses which submissions its summary is about, so exact totals would tell it any answer by subtraction. Each
 //! submission is therefore counted once, in a group that never changes, and every total is derived from the groups' counts.
-//! All summaries together thus reveal no more than those counts do.
+//! All summaries together thus reveal no more than those counts do. Answers that are amended later are never counted, because
+//! two groups with mostly the same work could be subtracted too.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -26,6 +27,8 @@ pub(super) struct Answers {
     pub(super) submission: Uuid,
     /// The same for all keys of one person.
     pub(super) contractor: Hash,
+    /// Whether an earlier version of it has been counted.
+    pub(super) is_amended: bool,
     pub(super) allows_training: bool,
     pub(super) signed_at: Timestamp,
     /// The topics that apply to it.
@@ -41,6 +44,10 @@ pub(super) struct Answers {
 pub(super) struct Group {
     #[serde(skip)]
     pub(super) members: Vec<Uuid>,
+    /// The position of the release in which they were counted.
+    pub(super) release: u64,
+    /// Whether they were amended after their first count. Such a group stands in for the first, in its own release only.
+    pub(super) is_amended: bool,
     size: u64,
     pub(super) counts: BTreeMap<String, Bounds>,
     pub(super) files: u64,
@@ -72,17 +79,20 @@ fn concealed(count: u64, size: u64, shares: &[u64]) -> Bounds {
 
 /// Groups new submissions. Those that allow training are kept apart if both groups are large enough, so that a later release for
 /// training has whole groups.
-pub(super) fn groups_of(mut answers: Vec<Answers>) -> Vec<Group> {
+pub(super) fn groups_of(answers: Vec<Answers>, release: u64) -> Vec<Group> {
+    let (amended, mut answers): (Vec<_>, Vec<_>) =
+        answers.into_iter().partition(|it| it.is_amended);
     answers.sort_by_key(|it| it.allows_training);
     let (others, training) = answers.split_at(answers.partition_point(|it| !it.allows_training));
     let are_large = [others, training].iter().all(|it| shares(it).len() >= CONTRACTORS_MIN);
     let parts = if are_large { vec![others, training] } else { vec![&answers[..]] };
-    parts.into_iter().filter_map(Group::of).collect()
+    parts.into_iter().chain([&amended[..]]).filter_map(|it| Group::of(it, release)).collect()
 }
 
 impl Group {
-    fn of(answers: &[Answers]) -> Option<Self> {
-        let (size, shares) = (answers.len() as u64, shares(answers));
+    fn of(answers: &[Answers], release: u64) -> Option<Self> {
+        let (size, is_amended) = (answers.len() as u64, answers.first()?.is_amended);
+        let shares = if is_amended { vec![size] } else { shares(answers) };
         let count = |applies: &dyn Fn(&Answers) -> bool| {
             answers.iter().filter(|it| applies(it)).count() as u64
         };
@@ -107,6 +117,8 @@ impl Group {
         let times = || answers.iter().map(|it| it.signed_at);
         Some(Self {
             members: answers.iter().map(|it| it.submission).collect(),
+            release,
+            is_amended,
             size,
             counts,
             files: answers.iter().map(|it| it.files).sum(),

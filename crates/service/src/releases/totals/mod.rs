@@ -2,31 +2,29 @@
 
 mod counting;
 mod groups;
+mod members;
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, HashSet};
 
 use attestry_drafting::uses::check_date;
 use attestry_platform::limits::USES_MAX;
 use attestry_proof::{
     payload::{
-        consumer::{RunKind, UsedMembers},
+        consumer::RunKind,
         fields::{SubmissionId, Timestamp},
         withdrawal::Purpose,
     },
     size::LeafIndex,
     totals::{Bounds, Dataset, SCHEMA, Totals, topic},
 };
-use attestry_store::{
-    ledger::KeyRecord,
-    releases::{ReleaseRecord, uses::UsesOf},
-    sets::try_in_sets,
-};
+use attestry_store::{ledger::KeyRecord, releases::uses::UsesOf};
 use uuid::Uuid;
 
-use self::groups::Group;
-use super::{
-    MEMBERS_PER_PAGE, ReleaseTold, ReleasesService, restriction::Restriction, uses::UseTold,
+use self::{
+    groups::Group,
+    members::{Members, Record},
 };
+use super::{ReleaseTold, ReleasesService, uses::UseTold};
 use crate::{
     ServiceError, boxed,
     kernel::{
@@ -44,22 +42,10 @@ pub enum TotalsOf<'a> {
     Release(&'a str),
 }
 
-/// Which members of one release are meant.
+/// A release, and the caller's records of it.
 struct Selection {
     release: ReleaseTold,
-    /// Every member, whatever its status.
-    is_all: bool,
-    /// The times and positions of records of the whole release, which leave out what was restricted by then.
-    whole_uses: Vec<(Timestamp, LeafIndex)>,
-    named: HashSet<Uuid>,
-}
-
-/// The submissions of one dataset.
-#[derive(Default)]
-struct Members {
-    /// Each with its restriction in the newest of its releases.
-    used: HashMap<Uuid, Option<Restriction>>,
-    removed_before_use: HashSet<Uuid>,
+    records: Vec<Record>,
 }
 
 impl ReleasesService {
@@ -77,34 +63,29 @@ impl ReleasesService {
         match of {
             TotalsOf::Release(version) => {
                 let release = self.release(caller, program, version.trim()).await?;
-                let uses =
-                    self.own_uses(caller, UsesOf::Release(release.record.id), &|_| true).await?;
-                let all = Selection {
-                    release,
-                    is_all: true,
-                    whole_uses: Vec::new(),
-                    named: HashSet::new(),
-                };
-                parts.push((all.release.said.purpose, vec![all], uses));
+                let records =
+                    self.own_records(caller, UsesOf::Release(release.record.id), &|_| true).await?;
+                parts.push((release.said.purpose, vec![Selection { release, records }]));
             }
             TotalsOf::Model(name) => {
                 let wanted = name.trim().to_lowercase();
                 let is_wanted = |it: &UseTold| it.said.model.as_str().to_lowercase() == wanted;
-                let uses = self.own_uses(caller, UsesOf::Program(program), &is_wanted).await?;
-                model = uses.first().map(|it| it.said.model.to_string());
+                let records =
+                    self.own_records(caller, UsesOf::Program(program), &is_wanted).await?;
+                model = records.first().map(|it| it.told.said.model.to_string());
                 let (training, evaluation): (Vec<_>, Vec<_>) =
-                    uses.into_iter().partition(|it| it.said.kind == RunKind::Training);
-                for (purpose, uses) in
+                    records.into_iter().partition(|it| it.told.said.kind == RunKind::Training);
+                for (purpose, records) in
                     [(Purpose::Training, training), (Purpose::Evaluation, evaluation)]
                 {
-                    if !uses.is_empty() {
-                        parts.push((purpose, self.selections(&uses).await?, uses));
+                    if !records.is_empty() {
+                        parts.push((purpose, self.selections(records).await?));
                     }
                 }
             }
         }
         let releases =
-            parts.iter().flat_map(|(_, selections, _)| selections).map(|it| &it.release.record);
+            parts.iter().flat_map(|(_, selections)| selections).map(|it| &it.release.record);
         // Another lab's model gets the same answer as an unknown one.
         let unknown = || ServiceError::NotFound {
             what: "model",
@@ -113,13 +94,14 @@ impl ReleasesService {
         let newest = releases.max_by_key(|it| it.index).ok_or_else(unknown)?;
         while self.count_next_release(Some(program)).await? {}
         let (groups, mut datasets) = (self.groups(program).await?, Vec::new());
-        for (purpose, selections, uses) in &parts {
+        for (purpose, selections) in &parts {
             let mut members = Members::default();
-            for selection in selections {
-                self.add_members(selection, &mut members).await?;
+            for Selection { release, records } in selections {
+                let used_by = model.is_some().then_some(&records[..]);
+                self.add_members(&release.record, used_by, &mut members).await?;
             }
             let mut dataset = count(*purpose, &members, &groups);
-            add_uses(&mut dataset, selections, uses, as_of);
+            add_uses(&mut dataset, selections, as_of);
             datasets.push(dataset);
         }
         let (origin, subject) = (self.kernel.log.origin().to_owned(), SubmissionId(newest.id));
@@ -136,12 +118,12 @@ impl ReleasesService {
     }
 
     /// The caller's records of runs, newest first. Those that name a grader are none.
-    async fn own_uses(
+    async fn own_records(
         &self,
         caller: &KeyRecord,
         of: UsesOf<'_>,
         is_wanted: &(dyn Fn(&UseTold) -> bool + Sync),
-    ) -> Result<Vec<UseTold>, ServiceError> {
+    ) -> Result<Vec<Record>, ServiceError> {
         let (mut found, mut before) = (Vec::new(), LeafIndex(u64::MAX));
         loop {
             let page = self
@@ -152,90 +134,28 @@ impl ReleasesService {
                 .await?;
             let Some(last) = page.last() else { return Ok(found) };
             before = last.index;
-            found.extend(
-                self.tell_uses(page)
-                    .await?
-                    .into_iter()
-                    .filter(|it| !it.names_grader() && is_wanted(it)),
-            );
+            for told in self.tell_uses(page).await? {
+                if !told.names_grader() && is_wanted(&told) {
+                    let included_recalled =
+                        self.included_recalled(told.release.id, told.index).await?;
+                    found.push(Record { told, included_recalled });
+                }
+            }
         }
     }
 
-    /// What these records say about each of their releases, oldest release first.
-    async fn selections(&self, uses: &[UseTold]) -> Result<Vec<Selection>, ServiceError> {
-        let mut by_release: BTreeMap<LeafIndex, Vec<&UseTold>> = BTreeMap::new();
-        for record in uses {
-            by_release.entry(record.release.index).or_default().push(record);
+    /// Sorts records by their release, oldest release first.
+    async fn selections(&self, records: Vec<Record>) -> Result<Vec<Selection>, ServiceError> {
+        let mut by_release: BTreeMap<LeafIndex, Vec<Record>> = BTreeMap::new();
+        for record in records {
+            by_release.entry(record.told.release.index).or_default().push(record);
         }
         let mut selections = Vec::new();
         for records in by_release.into_values() {
-            let release = self.tell_release(records[0].release.clone()).await?;
-            let named =
-                records.iter().flat_map(|it| it.said.members.named()).map(|id| id.0).collect();
-            let mut selection = Selection { release, is_all: false, whole_uses: Vec::new(), named };
-            for record in records {
-                if record.said.members == UsedMembers::All {
-                    selection.is_all |=
-                        self.included_recalled(record.release.id, record.index).await?;
-                    selection.whole_uses.push((record.said.used_at, record.index));
-                }
-            }
-            selections.push(selection);
+            let release = self.tell_release(records[0].told.release.clone()).await?;
+            selections.push(Selection { release, records });
         }
         Ok(selections)
-    }
-
-    async fn add_members(
-        &self,
-        selection: &Selection,
-        members: &mut Members,
-    ) -> Result<(), ServiceError> {
-        let (release, mut after) = (&selection.release.record, None);
-        let first_use = selection.whole_uses.iter().min().copied();
-        loop {
-            let page = self.members_after(release.id, after, MEMBERS_PER_PAGE).await?;
-            let Some(last) = page.last() else { return Ok(()) };
-            after = Some(last.member.submission);
-            let mut restricted = Vec::new();
-            for record in &page {
-                let id = record.member.submission;
-                let is_certain = selection.is_all || selection.named.contains(&id);
-                if !is_certain && first_use.is_none() {
-                    continue;
-                }
-                if record.current {
-                    members.used.insert(id, None);
-                } else {
-                    restricted.push(self.restriction_since(
-                        id,
-                        release,
-                        first_use.filter(|_| !is_certain),
-                    ));
-                }
-            }
-            for (id, restriction) in try_in_sets(restricted).await? {
-                if restriction.is_some() {
-                    members.used.insert(id, restriction);
-                } else {
-                    members.removed_before_use.insert(id);
-                }
-            }
-        }
-    }
-
-    /// The restriction on a member that is no longer delivered; `None` if it already had one at the first use.
-    async fn restriction_since(
-        &self,
-        id: Uuid,
-        release: &ReleaseRecord,
-        first_use: Option<(Timestamp, LeafIndex)>,
-    ) -> Result<(Uuid, Option<Restriction>), ServiceError> {
-        if let Some((at, index)) = first_use
-            && self.was_restricted(id, release, at, index).await?
-        {
-            return Ok((id, None));
-        }
-        Ok((id, self.restriction(id, release).await?.or(Some(Restriction::Suspended))))
     }
 }
 
@@ -246,6 +166,8 @@ fn count(purpose: Purpose, members: &Members, groups: &[Group]) -> Dataset {
         purpose,
         releases: Vec::new(),
         usage_records: 0,
+        records_against_purpose: 0,
+        records_with_recalled: 0,
         first_used: None,
         last_used: None,
         submissions,
@@ -265,8 +187,16 @@ fn count(purpose: Purpose, members: &Members, groups: &[Group]) -> Dataset {
             .collect(),
         restricted: BTreeMap::new(),
     };
+    let amended = groups.iter().filter(|it| it.is_amended);
+    let amended: HashSet<_> =
+        amended.flat_map(|it| it.members.iter().map(|id| (it.release, *id))).collect();
     for group in groups {
-        let used = group.members.iter().filter(|id| members.used.contains_key(id)).count() as u64;
+        let has_used_version = |id: &&Uuid| match members.used.get(*id).map(|it| it.release) {
+            Some(release) if group.is_amended => release == group.release,
+            Some(release) => release >= group.release && !amended.contains(&(release, **id)),
+            None => false,
+        };
+        let used = group.members.iter().filter(has_used_version).count() as u64;
         if used == 0 {
             continue;
         }
@@ -281,24 +211,28 @@ fn count(purpose: Purpose, members: &Members, groups: &[Group]) -> Dataset {
         }
     }
     dataset.counts.values_mut().for_each(|it| it.at_most += dataset.uncounted);
-    for restriction in members.used.values().flatten() {
+    for restriction in members.used.values().filter_map(|it| it.restriction) {
         *dataset.restricted.entry(restriction.as_str().to_owned()).or_default() += 1;
     }
     dataset
 }
 
 /// Adds the releases, and what the lab's records say about when it used them.
-fn add_uses(dataset: &mut Dataset, selections: &[Selection], uses: &[UseTold], now: Timestamp) {
-    dataset.releases = selections.iter().map(|it| it.release.record.version.clone()).collect();
-    dataset.usage_records = uses.len() as u64;
-    // Clients of earlier releases signed any date.
-    let is_possible = |record: &&UseTold| {
-        let selection = selections.iter().find(|it| it.release.record.id == record.release.id);
-        selection.is_some_and(|it| {
-            check_date(record.said.used_at, it.release.said.created_at, now).is_ok()
-        })
-    };
-    let dates = || uses.iter().filter(is_possible).map(|it| it.said.used_at);
-    dataset.first_used = dates().min();
-    dataset.last_used = dates().max();
+fn add_uses(dataset: &mut Dataset, selections: &[Selection], now: Timestamp) {
+    let mut dates = Vec::new();
+    for Selection { release, records } in selections {
+        dataset.releases.push(release.record.version.clone());
+        for Record { told: UseTold { said, .. }, included_recalled } in records {
+            dataset.usage_records += 1;
+            dataset.records_against_purpose +=
+                u64::from(said.kind.as_str() != release.said.purpose.as_str());
+            dataset.records_with_recalled += u64::from(*included_recalled);
+            // Clients of earlier releases signed any date.
+            if check_date(said.used_at, release.said.created_at, now).is_ok() {
+                dates.push(said.used_at);
+            }
+        }
+    }
+    dataset.first_used = dates.iter().min().copied();
+    dataset.last_used = dates.iter().max().copied();
 }

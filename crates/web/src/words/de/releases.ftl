@@ -34,7 +34,7 @@ release-runs-none = Niemand hat eine Nutzung angegeben, die Sie sehen können.
 run-training = Training von
 run-evaluation = Evaluierung von
 run-recipient = zur Bewertung weitergegeben an
-run-all = alle Einreichungen darin
+run-all = alle Einreichungen darin, möglicherweise ohne die bis dahin ausgesetzten oder zurückgerufenen
 run-only = { $count ->
     [one] { $count } der Einreichungen darin
    *[other] { $count } der Einreichungen darin

@@ -34,7 +34,7 @@ release-runs-none = There are no recorded uses that you can view.
 run-training = training of
 run-evaluation = evaluation of
 run-recipient = shared for grading with
-run-all = all submissions
+run-all = all submissions, possibly without those suspended or recalled by then
 run-only = { $count ->
     [one] { $count } submission
    *[other] { $count } submissions

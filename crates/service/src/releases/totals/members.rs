@@ -1,0 +1,135 @@
+//! Which submissions a summary counts.
+
+use std::collections::{HashMap, HashSet};
+
+use attestry_proof::{payload::fields::Timestamp, size::LeafIndex};
+use attestry_store::{releases::ReleaseRecord, sets::try_in_sets};
+use uuid::Uuid;
+
+use crate::{
+    ServiceError,
+    releases::{
+        MEMBERS_PER_PAGE, ReleasesService, availability::Availability, restriction::Restriction,
+        uses::UseTold,
+    },
+};
+
+/// One of the lab's usage records.
+pub(super) struct Record {
+    pub(super) told: UseTold,
+    pub(super) included_recalled: bool,
+}
+
+/// A submission in the newest of the releases in which it was used.
+pub(super) struct Used {
+    /// That release's position.
+    pub(super) release: u64,
+    pub(super) restriction: Option<Restriction>,
+}
+
+/// The submissions of one dataset.
+#[derive(Default)]
+pub(super) struct Members {
+    pub(super) used: HashMap<Uuid, Used>,
+    pub(super) removed_before_use: HashSet<Uuid>,
+}
+
+impl ReleasesService {
+    /// Adds the members of a release that these records used, or all. A record of the whole release used those that the lab
+    /// can have had, without any that were restricted at its time, unless it says otherwise.
+    pub(super) async fn add_members(
+        &self,
+        release: &ReleaseRecord,
+        used_by: Option<&[Record]>,
+        members: &mut Members,
+    ) -> Result<(), ServiceError> {
+        let records = used_by.unwrap_or_default();
+        let named: HashSet<Uuid> =
+            records.iter().flat_map(|it| it.told.said.members.named()).map(|id| id.0).collect();
+        let whole: Vec<&Record> =
+            records.iter().filter(|it| it.told.said.members.named().is_empty()).collect();
+        let last_use = whole.iter().map(|it| it.told.index).max().unwrap_or(release.index);
+        let changed = self.with_new_status(release, last_use).await?;
+        let (history, no_statuses) = (self.history(release).await?, Availability::default());
+        // Only recorded downloads rule a member out: a lab may also record a run before it downloads anything.
+        let whole: Vec<_> = whole
+            .into_iter()
+            .map(|it| (it, history.lists_downloads(it.told.by, it.told.index)))
+            .collect();
+        let mut after = None;
+        loop {
+            let page = self.members_after(release.id, after, MEMBERS_PER_PAGE).await?;
+            let Some(last) = page.last() else { return Ok(()) };
+            after = Some(last.member.submission);
+            let mut each = Vec::new();
+            for member in &page {
+                let id = member.member.submission;
+                let mut is_certain = used_by.is_none() || named.contains(&id);
+                let mut moments = Vec::new();
+                for (Record { told, included_recalled }, follows_download) in &whole {
+                    let run = (told.by, told.index, &told.said);
+                    if !is_certain
+                        && (!follows_download || history.used(run, id, &no_statuses).is_some())
+                    {
+                        is_certain = *included_recalled || member.current && !changed.contains(&id);
+                        moments.push((told.said.used_at, told.index));
+                    }
+                }
+                if is_certain || !moments.is_empty() {
+                    each.push(self.use_of(
+                        id,
+                        release,
+                        member.current,
+                        (!is_certain).then_some(moments),
+                    ));
+                } else if !whole.is_empty() {
+                    members.removed_before_use.insert(id);
+                }
+            }
+            for (id, used) in try_in_sets(each).await? {
+                if let Some(used) = used {
+                    members.used.insert(id, used);
+                } else {
+                    members.removed_before_use.insert(id);
+                }
+            }
+        }
+    }
+
+    /// The submissions that got a status between a release and a later position.
+    async fn with_new_status(
+        &self,
+        release: &ReleaseRecord,
+        before: LeafIndex,
+    ) -> Result<HashSet<Uuid>, ServiceError> {
+        let (store, mut found, mut from) =
+            (self.kernel.ledger.releases(), HashSet::new(), release.index);
+        loop {
+            let page = store.words(&release.program, (from, before), MEMBERS_PER_PAGE).await?;
+            let Some(last) = page.last() else { return Ok(found) };
+            from = LeafIndex(last.index.0 + 1);
+            found.extend(page.iter().map(|it| it.submission));
+        }
+    }
+
+    /// `None` if the member was restricted at all the moments at which it may have been used.
+    async fn use_of(
+        &self,
+        id: Uuid,
+        release: &ReleaseRecord,
+        is_current: bool,
+        moments: Option<Vec<(Timestamp, LeafIndex)>>,
+    ) -> Result<(Uuid, Option<Used>), ServiceError> {
+        if let Some(moments) = moments
+            && self.was_restricted(id, release, &moments).await?
+        {
+            return Ok((id, None));
+        }
+        let restriction = if is_current {
+            None
+        } else {
+            self.restriction(id, release).await?.or(Some(Restriction::Suspended))
+        };
+        Ok((id, Some(Used { release: release.index.0, restriction })))
+    }
+}
