@@ -106,7 +106,9 @@ async fn statements_and_syncs_grow_with_batches_and_not_with_entries() {
     let many: Vec<_> = (0..64).map(|_| statement(new_id())).collect();
     let registered =
         join_all(many.iter().map(|it| async { server.service.register(it).await.unwrap() }));
-    let Cost { statements, commits, guard_writes: batches } = cost_of(registered).await;
-    assert_eq!(statements, LEDGER_STATEMENTS * batches + KEYRING_STATEMENTS * (commits - batches));
+    let cost @ Cost { statements, commits, guard_writes: batches } = cost_of(registered).await;
+    // How the entries fall into batches varies, and can add a few statements. A cost for each entry would add 64.
+    let least = LEDGER_STATEMENTS * batches + KEYRING_STATEMENTS * (commits - batches);
+    assert!((least..least + 16).contains(&statements), "{cost:?}");
     assert!(commits < 64, "{commits} commits");
 }

@@ -199,10 +199,9 @@ async fn totals_stay_true_after_an_amendment_a_hold_and_an_exception() {
     let amended = dataset(server, &consumer, json!({ "release": "1.1" })).await;
     assert_eq!(["ai-assistance", "on-the-job"].map(|it| bounds(&amended, it)), [[1, 3], [4, 4]]);
     assert_eq!((&amended["submissions"], &amended["uncounted"]), (&json!(5), &json!(0)));
-    assert_eq!(
-        dataset(server, &consumer, json!({ "release": "1.0" })).await["counts"],
-        first["counts"]
-    );
+    // The first release now delivers the corrected facts too.
+    let earlier = dataset(server, &consumer, json!({ "release": "1.0" })).await;
+    assert_eq!(["ai-assistance", "on-the-job"].map(|it| bounds(&earlier, it)), [[1, 3], [4, 5]]);
     lab.run(&format!("status {id} --proof amended.cose")).exits(DONE);
     let verdict = lab.offline("verify old amended.cose").exits(DONE).stdout;
     assert!(verdict.lines().last().unwrap().contains("may be for amended files"), "{verdict}");

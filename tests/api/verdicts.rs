@@ -350,3 +350,41 @@ async fn the_documents_of_a_release_say_what_was_signed_or_that_it_is_unknown() 
         );
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_purpose_that_an_amendment_or_a_withdrawal_ends_leaves_an_existing_copy() {
+    const REFUSED_AND_GRANTED: [&str; 2] =
+        [r#"redistribution = "refused""#, r#"redistribution = "granted""#];
+    let office = crate::api::flags::Office::on(crate::api::support::Server::start().await).await;
+    let crate::api::takedown::Scene { server, owner, .. } = &office.scene;
+    let mut work = crate::api::support::Work::stored(server, owner).await;
+    work.answers = work.answers.replace(REFUSED_AND_GRANTED[0], REFUSED_AND_GRANTED[1]);
+    work.attest(server, owner).await;
+    office.accept(&work, owner).await;
+    server.settle().await;
+    let admin = server.person(&["admin"], "eve@example.org").await;
+    let body = json!({ "version": "1.0", "purpose": "training" });
+    server.post("/api/v1/programs/pilot/releases").json(&body).by(&admin).send().await.status(201);
+    let lab = Lab::of(server, &server.person(&["consumer"], "lab@example.org").await).await;
+    let exported = || {
+        lab.run("release export pilot 1.0 release").exits(DONE);
+        serde_json::from_slice::<Value>(&lab.read("release/tasks.jsonl")).unwrap()["permitted_purposes"].take()
+    };
+    assert_eq!(exported(), json!(["training", "evaluation", "redistribution"]));
+
+    let work = work.answering(REFUSED_AND_GRANTED[1], REFUSED_AND_GRANTED[0]);
+    work.attest(server, owner).await;
+    office.accept(&work, owner).await;
+    server.settle().await;
+    assert_eq!([exported(), exported()], [0; 2].map(|_| json!(["training", "evaluation"])));
+
+    let contractor = Lab::of(server, owner).await;
+    let out = lab.path("withdrawal");
+    contractor
+        .run(&format!("withdraw {} --purpose evaluation --yes --out {}", work.id, text(&out)))
+        .exits(DONE);
+    lab.offline("verify release withdrawal").exits(REFUSED).prints("purposes-narrowed");
+    server.settle().await;
+    assert_eq!(exported(), json!(["training"]));
+    lab.offline("verify release withdrawal").exits(DONE);
+}

@@ -184,7 +184,7 @@ fn size(dataset: &Dataset) -> Item {
         .fact(SERVICE, format!("Files: {files}. Bytes: {bytes}."));
     if *uncounted > 0 {
         let text = format!(
-            "Submissions whose files, dates and answers are unknown, because they were erased or unreadable when they were to be counted: {uncounted}."
+            "Submissions whose files, dates and answers are unknown, because they were amended, erased or unreadable: {uncounted}."
         );
         item = item.fact(SERVICE, text);
     }

@@ -121,7 +121,7 @@ pub struct Dataset {
     pub submissions: u64,
     /// Further members that the lab did not have, or signed that it had removed, at the time of use.
     pub removed_before_use: u64,
-    /// Submissions whose answers and files could not be read, for example because they had been erased.
+    /// Submissions that may have been amended after the release that was used, or could not be read when they were to be counted.
     pub uncounted: u64,
     /// The files of the others.
     pub files: Bounds,

@@ -53,6 +53,7 @@ const SUBCOMMANDS: [(&str, &[&str]); 15] = [
             "erase",
             "release",
             "replica",
+            "summary",
             "verify",
         ],
     ),

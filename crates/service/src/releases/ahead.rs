@@ -139,7 +139,7 @@ impl ReleasesService {
             loaded.attestations = self.released_attestations(id, &download.snapshot).await?;
             regroup().await;
             for record in self.records_of(&[id]).await? {
-                let consent = Some(loaded.attestations.consent);
+                let consent = loaded.attestations.consent;
                 loaded.narrowing.extend(self.narrowing_status(download, &record, consent).await?);
             }
             regroup().await;

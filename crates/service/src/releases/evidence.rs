@@ -13,7 +13,6 @@ use attestry_proof::{
         access::{Access, AccessAct, AccessObject, AccessPurpose, SessionMethod},
         fields::{KeyId, Salt, SubmissionId},
         text::Line,
-        withdrawal::Purpose,
     },
     size::LeafIndex,
 };
@@ -261,23 +260,15 @@ impl ReleasesService {
     }
 
     /// The newest status of a member that is handed over, if it is cleared for fewer purposes than the consent that the
-    /// consumer receives, as after a withdrawal for one of them. That `consent` is read if the caller does not have it.
+    /// consumer has, as after a withdrawal for one of them.
     pub(super) async fn narrowing_status(
         &self,
         Download { release, snapshot, .. }: &Download,
         record: &SubmissionRecord,
-        consent: Option<attestry_store::ledger::PurposeSet>,
+        consent: attestry_store::ledger::PurposeSet,
     ) -> Result<Vec<Proven>, ServiceError> {
         let purposes = record.published.map(|word| word.purposes).unwrap_or_default();
-        if !purposes.contains(release.said.purpose) || purposes.iter().count() == Purpose::ALL.len()
-        {
-            return Ok(Vec::new());
-        }
-        let consent = match consent {
-            Some(consent) => consent,
-            None => self.released_consent(record.id).await?,
-        };
-        if consent.without(purposes).is_empty() {
+        if !purposes.contains(release.said.purpose) || consent.without(purposes).is_empty() {
             return Ok(Vec::new());
         }
         let (subject, mut from, mut newest) = (Subject::Submission(record.id), record.opened, None);

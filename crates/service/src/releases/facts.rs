@@ -94,14 +94,6 @@ pub(crate) fn verify_facts(
 }
 
 impl ReleasesService {
-    /// The [`Attestations::consent`] of a member.
-    pub(super) async fn released_consent(
-        &self,
-        submission: Uuid,
-    ) -> Result<PurposeSet, ServiceError> {
-        Ok(consent_in(&self.newest_shown(submission).await?))
-    }
-
     pub(super) async fn released_attestations(
         &self,
         submission: Uuid,

@@ -16,6 +16,7 @@ use attestry_proof::{
     hash::Hash,
     key::Thumbprint,
     manifest::{Manifest, Role},
+    payload::withdrawal::Purpose,
     release::{LINE_BYTES, Member, MemberOpenings},
     size::TreeSize,
 };
@@ -254,15 +255,18 @@ impl ReleasesService {
                 explained.extend(words.are_complete.then_some(id));
                 archive.add_statements(words.statuses)?;
             }
-            // The consumer has these already, so only a statement since the release can have narrowed them.
+            // The consumer has these already, so only a statement since the release can have narrowed them. After an
+            // amendment, the consent in the consumer's copy may be wider than the newest.
             let received =
                 page.iter().filter(|it| it.current && Some(it.member.submission) <= download.after);
             let received: Vec<Uuid> = received.map(|it| it.member.submission).collect();
             for record in archive.wait(self.records_of(&received))? {
                 if record.said.0 >= download.release.said.judged_at {
-                    archive.add_statements(
-                        archive.wait(self.narrowing_status(download, &record, None))?,
-                    )?;
+                    archive.add_statements(archive.wait(self.narrowing_status(
+                        download,
+                        &record,
+                        Purpose::ALL.iter().copied().collect(),
+                    ))?)?;
                 }
             }
         }

@@ -26,6 +26,8 @@ pub(super) struct Words {
     lost: HashMap<Uuid, ReleaseFinding>,
     /// The position and the purposes of the newest status in an input other than the release and the log.
     other_inputs: HashMap<Uuid, (u64, Vec<Purpose>)>,
+    /// The purposes that contractors' withdrawals among those inputs end, each with its position.
+    withdrawn: HashMap<Uuid, Vec<(u64, Purpose)>>,
 }
 
 #[derive(Debug)]
@@ -108,6 +110,9 @@ impl Words {
             else {
                 continue;
             };
+            if let Some(Event::Withdrawn(Scope::Purposes(ended))) = &verdict.event {
+                self.withdrawn.entry(id).or_default().extend(ended.iter().map(|it| (index.0, *it)));
+            }
             let (status, disposition) = match &verdict.event {
                 Some(Event::Status(said, recall))
                     if matches!(
@@ -167,10 +172,17 @@ impl Words {
         }
     }
 
-    /// False if the newest status since the release, in a followed log or in another input, leaves the purpose out.
+    /// False if the newest status since the release, in a followed log or in another input, leaves the purpose out, or a
+    /// later withdrawal ends it.
     pub(super) fn allows(&self, submission: Uuid, purpose: Purpose) -> bool {
         let followed = self.followed.get(&submission);
-        match self.other_inputs.get(&submission) {
+        let other = self.other_inputs.get(&submission);
+        let newest = followed.map(|it| it.index).max(other.map(|(index, _)| *index));
+        let mut withdrawn = self.withdrawn.get(&submission).into_iter().flatten();
+        if withdrawn.any(|(index, ended)| *ended == purpose && Some(*index) > newest) {
+            return false;
+        }
+        match other {
             Some((index, purposes)) if followed.is_none_or(|it| it.index < *index) => {
                 purposes.contains(&purpose)
             }

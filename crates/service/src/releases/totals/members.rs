@@ -2,17 +2,29 @@
 
 use std::collections::{HashMap, HashSet};
 
-use attestry_proof::{payload::fields::Timestamp, size::LeafIndex};
+use attestry_proof::{
+    payload::{StatementKind, fields::Timestamp},
+    size::LeafIndex,
+};
 use attestry_store::{releases::ReleaseRecord, sets::try_in_sets};
 use uuid::Uuid;
 
 use crate::{
     ServiceError,
+    kernel::read::Kinds,
     releases::{
         MEMBERS_PER_PAGE, ReleasesService, availability::Availability, restriction::Restriction,
         uses::UseTold,
     },
 };
+
+/// The contractor's statements whose answers are counted.
+const ANSWERS: [StatementKind; 4] = [
+    StatementKind::OwnWork,
+    StatementKind::TaskAuthority,
+    StatementKind::RedactionCheck,
+    StatementKind::Effort,
+];
 
 /// One of the lab's usage records.
 pub(super) struct Record {
@@ -25,6 +37,8 @@ pub(super) struct Used {
     /// That release's position.
     pub(super) release: u64,
     pub(super) restriction: Option<Restriction>,
+    /// If its files stayed the same, that release may have delivered either version of its answers.
+    pub(super) is_amended_since: bool,
 }
 
 /// The submissions of one dataset.
@@ -93,7 +107,28 @@ impl ReleasesService {
                     members.removed_before_use.insert(id);
                 }
             }
+            let ids = Vec::from_iter(page.iter().map(|it| it.member.submission));
+            let restated =
+                self.records_of(&ids).await?.into_iter().filter(|it| it.said > release.index);
+            let restated: Vec<_> =
+                restated.map(|it| self.if_amended(it.id, release.index)).collect();
+            for id in try_in_sets(restated).await?.into_iter().flatten() {
+                if let Some(used) =
+                    members.used.get_mut(&id).filter(|it| it.release == release.index.0)
+                {
+                    used.is_amended_since = true;
+                }
+            }
         }
+    }
+
+    /// The submission, unless its last answers are known to precede a position. Erased answers may not.
+    async fn if_amended(&self, id: Uuid, after: LeafIndex) -> Result<Option<Uuid>, ServiceError> {
+        let mut last = None;
+        self.kernel
+            .visit_payloads_among(id, Kinds::Only(&ANSWERS), |entry, _, _| last = Some(entry.index))
+            .await?;
+        Ok(last.is_none_or(|it| it > after).then_some(id))
     }
 
     /// The submissions that got a status between a release and a later position.
@@ -130,6 +165,6 @@ impl ReleasesService {
         } else {
             self.restriction(id, release).await?.or(Some(Restriction::Suspended))
         };
-        Ok((id, Some(Used { release: release.index.0, restriction })))
+        Ok((id, Some(Used { release: release.index.0, restriction, is_amended_since: false })))
     }
 }

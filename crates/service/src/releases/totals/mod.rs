@@ -191,7 +191,12 @@ fn count(purpose: Purpose, members: &Members, groups: &[Group]) -> Dataset {
     let amended: HashSet<_> =
         amended.flat_map(|it| it.members.iter().map(|id| (it.release, *id))).collect();
     for group in groups {
-        let has_used_version = |id: &&Uuid| match members.used.get(*id).map(|it| it.release) {
+        let has_used_version = |id: &&Uuid| match members
+            .used
+            .get(*id)
+            .filter(|it| !it.is_amended_since)
+            .map(|it| it.release)
+        {
             Some(release) if group.is_amended => release == group.release,
             Some(release) => release >= group.release && !amended.contains(&(release, **id)),
             None => false,
