@@ -3,11 +3,11 @@
 use std::{path::PathBuf, process::ExitCode};
 
 use attestry_api::releases::uses::{
-    LineageInfo, ReleaseLineage, ReleaseName, UseInfo, names_grader, run_of,
+    LineageInfo, ReleaseLineage, ReleaseName, UseDetails, UseInfo, names_grader, run_of,
 };
 use attestry_client::{Client, write};
 use attestry_export::lineage::{Lineage, Place, TITLES, lineage_file};
-use attestry_terminal::{describe_release, describe_use, plain, print_lineage};
+use attestry_terminal::{describe_release, describe_use, describe_use_notes, plain, print_lineage};
 use uuid::Uuid;
 
 use super::{
@@ -42,7 +42,7 @@ pub struct Arguments {
 #[derive(serde::Serialize)]
 pub(super) struct Touched {
     #[serde(flatten)]
-    used: UseInfo,
+    used: UseDetails,
     submissions: Vec<Uuid>,
 }
 
@@ -58,10 +58,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
             Drawn::run(&found)
         }
         (None, Some(id)) => {
-            let found = block_on(async { arguments.caller.connect().await?.lineage(id).await })?;
+            let found =
+                block_on(async { arguments.caller.connect().await?.lineage_details(id).await })?;
             print_lineage(&found, output);
             output.json(&found);
-            Drawn::submission(&found)
+            Drawn::submission(&found.into())
         }
         // The parser asks for one of them.
         (None, None) => return Err(Failure::usage("specify a submission, or a run with --run")),
@@ -73,12 +74,17 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
 }
 
 fn tell_run(found: &[Touched], output: &Output) {
-    for Touched { used, submissions } in found {
+    for Touched { used: details @ UseDetails { info: used, .. }, submissions } in found {
         output.line(format_args!("  {}", describe_use(used)));
-        let which = if used.only.is_some() {
-            "of its submissions"
-        } else {
-            "submissions (the whole release; the run may have left out any that were suspended or recalled by then)"
+        for note in describe_use_notes(details) {
+            output.line(format_args!("    {note}"));
+        }
+        let which = match (&used.only, details.included_recalled) {
+            (Some(_), _) => "of its submissions",
+            (None, true) => "submissions (the whole release)",
+            (None, false) => {
+                "submissions (the whole release; the lab says that it left out any that it knew to be recalled)"
+            }
         };
         output.line(format_args!(
             "  ← {}: {} {which}",
@@ -125,7 +131,7 @@ impl Drawn {
     fn run(found: &[Touched]) -> Lineage {
         let mut drawn = Self::default();
         for Touched { used, submissions } in found {
-            let release = drawn.used(used);
+            let release = drawn.used(&used.info);
             for submission in submissions {
                 let work = drawn.work(*submission);
                 drawn.lineage.released.insert((work, release));
@@ -177,7 +183,7 @@ impl Drawn {
 /// A [`Failure`] if nobody stated such a run, or it is not for this key.
 async fn used_by(client: &Client, kind: &str, name: &str) -> Result<Vec<Touched>, Failure> {
     let mut touched = Vec::new();
-    let mut uses = client.all_uses().await?;
+    let mut uses = client.use_details(None).await?;
     let is_sought = |used: &UseInfo| {
         if kind == "run" {
             used.run == name
@@ -187,18 +193,20 @@ async fn used_by(client: &Client, kind: &str, name: &str) -> Result<Vec<Touched>
     };
     let runs = Vec::from_iter(
         uses.iter()
+            .map(|it| &it.info)
             .filter(|it| is_sought(it) || kind == "run" && run_of(&it.run) == name)
             .map(|it| (it.key.clone(), run_of(&it.run).to_owned())),
     );
-    uses.retain(|it| {
+    uses.retain(|UseDetails { info: it, .. }| {
         is_sought(it)
             || names_grader(&it.kind, &it.run, &it.model)
                 && runs.contains(&(it.key.clone(), run_of(&it.run).to_owned()))
     });
     for used in uses {
-        let mut submissions = used.only.clone().unwrap_or_default();
-        if used.only.is_none() {
-            let release = client.release(&used.release.program, &used.release.version).await?;
+        let mut submissions = used.info.only.clone().unwrap_or_default();
+        if used.info.only.is_none() {
+            let ReleaseName { program, version, .. } = &used.info.release;
+            let release = client.release(program, version).await?;
             let listed = client.release_members(&release, |line| {
                 let member = attestry_proof::release::Member::parse_line(line);
                 submissions.push(member.map_err(Failure::service)?.submission);

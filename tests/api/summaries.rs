@@ -213,7 +213,7 @@ async fn totals_stay_true_after_an_amendment_a_hold_and_an_exception() {
         .status(201);
     server.settle().await;
     lab.run("use pilot 1.1 --run held --model held --yes").exits(DONE).says("1 of the release's");
-    lab.run("lineage --run held").exits(DONE).prints("may have left out");
+    lab.run("lineage --run held").exits(DONE).prints("the lab says that it left out");
     let counted = async |model| {
         dataset(server, &consumer, json!({ "model": model })).await["submissions"].take()
     };
@@ -234,4 +234,67 @@ async fn totals_stay_true_after_an_amendment_a_hold_and_an_exception() {
             "{draft}"
         );
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn lineage_cases_and_summaries_agree_on_whether_a_run_included_suspended_work() {
+    let office = Office::on(Server::start().await).await;
+    let (server, officer) = (&office.scene.server, &office.scene.first);
+    let admin = server.person(&["admin"], "eve@example.org").await;
+    let consumer = server.person(&["consumer"], "lab@example.org").await;
+    let latecomer = server.person(&["consumer"], "late@example.org").await;
+    let id = submit(&office, 0, &[]).await.0.id;
+    submit(&office, 1, &[]).await;
+    release(server, &admin, "1.0", None).await;
+    let (lab, late) = (Lab::of(server, &consumer).await, Lab::of(server, &latecomer).await);
+    lab.run("release export pilot 1.0 copy").exits(DONE);
+    lab.run("use pilot 1.0 --run before --model before --yes").exits(DONE);
+    let case = office.scene.quarantined("nda", &[id.to_string()]).await;
+    server.settle().await;
+    lab.run("use pilot 1.0 --run after --model after --yes").exits(DONE);
+    lab.run("use pilot 1.0 --run admitted --model admitted --included-recalled --yes").exits(DONE);
+    late.run("release export pilot 1.0 copy").exits(DONE);
+    late.run("use pilot 1.0 --run never --model never --yes").exits(DONE);
+
+    let legal = Lab::of(server, officer).await;
+    let inclusions = |command: &str| {
+        let printed = legal.run(&format!("--json {command}")).exits(DONE).stdout;
+        let mut printed: Value = serde_json::from_str(&printed).unwrap();
+        let uses = printed["uses"].as_array_mut().unwrap().iter().rev();
+        json!(Vec::from_iter(uses.map(|it| [&it["run"], &it["inclusion"]])))
+    };
+    let mut expected =
+        vec![["before", "reported"], ["after", "left-out"], ["admitted", "reported"]];
+    assert_eq!(inclusions(&format!("case show {case}")), json!(expected));
+    expected.push(["never", "ruled-out"]);
+    assert_eq!(inclusions(&format!("lineage {id}")), json!(expected));
+    for (model, count, by) in [
+        ("before", 2, &consumer),
+        ("after", 1, &consumer),
+        ("admitted", 2, &consumer),
+        ("never", 1, &latecomer),
+    ] {
+        assert_eq!(dataset(server, by, json!({ "model": model })).await["submissions"], count);
+    }
+    let path = format!("/api/v1/cases/{case}/exposure?purpose=case");
+    let exposure = server.get(&path).by(officer).send().await.status(200).json();
+    let rows = exposure["rows"].as_array().unwrap().iter().filter(|it| it["run"].is_string());
+    let mut bases = Vec::from_iter(rows.map(|it| format!("{} {}", it["run"], it["basis"])));
+    bases.sort();
+    assert_eq!(
+        bases,
+        [r#""admitted" "reported""#, r#""after" "possible""#, r#""before" "reported""#]
+    );
+
+    let exception = "The run included submissions that had been suspended";
+    legal
+        .run(&format!("case show {case}"))
+        .prints("possibly used by run after")
+        .prints("  used by run admitted")
+        .prints(exception);
+    lab.run("lineage --run admitted").prints(exception).prints("(the whole release)");
+    let session = sign_in(server, &consumer).await;
+    let page = session.call(server, Method::GET, format!("/lineage?of={id}")).send().await;
+    let page = String::from_utf8(page.status(200).body).unwrap();
+    assert!(page.contains("Left out, according to the lab") && page.contains(exception), "{page}");
 }

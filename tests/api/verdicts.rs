@@ -352,7 +352,7 @@ async fn the_documents_of_a_release_say_what_was_signed_or_that_it_is_unknown() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_purpose_that_an_amendment_or_a_withdrawal_ends_leaves_an_existing_copy() {
+async fn an_existing_copy_follows_amendments_and_withdrawals() {
     const REFUSED_AND_GRANTED: [&str; 2] =
         [r#"redistribution = "refused""#, r#"redistribution = "granted""#];
     let office = crate::api::flags::Office::on(crate::api::support::Server::start().await).await;
@@ -378,6 +378,23 @@ async fn a_purpose_that_an_amendment_or_a_withdrawal_ends_leaves_an_existing_cop
     server.settle().await;
     assert_eq!([exported(), exported()], [0; 2].map(|_| json!(["training", "evaluation"])));
 
+    // Corrected facts, and a purpose that is granted again, give the same documents as a new download.
+    let work = work.answering(r#"on_the_job = "yes""#, r#"on_the_job = "no""#);
+    let work = work.answering(REFUSED_AND_GRANTED[0], REFUSED_AND_GRANTED[1]);
+    work.attest(server, owner).await;
+    office.accept(&work, owner).await;
+    office.waive(&office.scene.first, (&work, owner), &["not-on-the-job"]).await.status(201);
+    server.settle().await;
+    let before = lab.read("release/tasks.jsonl");
+    assert_eq!(exported(), json!(["training", "evaluation", "redistribution"]));
+    lab.run("release export pilot 1.0 new").exits(DONE);
+    let task = |bytes: &[u8]| serde_json::from_slice::<Value>(bytes).unwrap();
+    assert_eq!(task(&before)["on_the_job"], true);
+    assert_eq!(task(&lab.read("release/tasks.jsonl"))["on_the_job"], false);
+    assert_eq!(task(&lab.read("release/tasks.jsonl")), task(&lab.read("new/tasks.jsonl")));
+    lab.offline("verify release --strict").exits(DONE);
+
+    lab.run(&format!("status {} --proof earlier.cose", work.id)).exits(DONE);
     let contractor = Lab::of(server, owner).await;
     let out = lab.path("withdrawal");
     contractor
@@ -385,6 +402,7 @@ async fn a_purpose_that_an_amendment_or_a_withdrawal_ends_leaves_an_existing_cop
         .exits(DONE);
     lab.offline("verify release withdrawal").exits(REFUSED).prints("purposes-narrowed");
     server.settle().await;
-    assert_eq!(exported(), json!(["training"]));
+    assert_eq!(exported(), json!(["training", "redistribution"]));
     lab.offline("verify release withdrawal").exits(DONE);
+    lab.offline("verify release earlier.cose").prints("but that is outdated");
 }

@@ -144,6 +144,13 @@ impl Corpus {
         Ok(["--server", self.service.url(), "--key", &key, "--trust", &trust].map(str::to_owned))
     }
 
+    /// As [`Self::enroll_lab`], once the service has no background work left.
+    pub(super) async fn settle_and_enroll_lab(&self) -> Result<[String; 6], Failure> {
+        let (enroller, admin) = self.admin().await?;
+        self.settle(&enroller.member(&admin, "legal", "lena").await?.for_purpose("legal")).await?;
+        self.enroll_lab().await
+    }
+
     /// Waits for background work, such as indexing after an upgrade.
     pub(super) async fn settle(&self, officer: &Client) -> Result<(), Failure> {
         wait_for_index(officer, Duration::MAX).await?;

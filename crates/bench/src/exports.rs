@@ -58,12 +58,7 @@ struct Report {
 /// A service that does not start or refuses, or an export that fails.
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let corpus = arguments.corpus.open(arguments.submissions)?;
-    let caller = block_on(async {
-        let (enroller, admin) = corpus.admin().await?;
-        let officer = enroller.member(&admin, "legal", "lena").await?.for_purpose("legal");
-        corpus.settle(&officer).await?;
-        corpus.enroll_lab().await
-    })?;
+    let caller = block_on(corpus.settle_and_enroll_lab())?;
     let (mut one, mut together, mut files, mut files_received) = (Vec::new(), Vec::new(), 0, 0);
     let (mut plain, mut statements) = (Vec::new(), Vec::new());
     for _ in 0..arguments.rounds {

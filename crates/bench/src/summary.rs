@@ -41,12 +41,7 @@ struct Report {
 /// A service that does not start or refuses.
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let corpus = arguments.corpus.open(arguments.submissions)?;
-    let caller = block_on(async {
-        let (enroller, admin) = corpus.admin().await?;
-        let officer = enroller.member(&admin, "legal", "lena").await?.for_purpose("legal");
-        corpus.settle(&officer).await?;
-        corpus.enroll_lab().await
-    })?;
+    let caller = block_on(corpus.settle_and_enroll_lab())?;
     let caller = caller.each_ref().map(String::as_str);
     let lab = |words: &[&str]| {
         run_program(corpus.client.as_deref(), corpus.directory.path(), &[words, &caller].concat())

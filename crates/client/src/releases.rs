@@ -4,7 +4,8 @@ use attestry_api::releases::{
     ReleaseInfo, ReleaseRequest,
     agreements::{AgreementInfo, AgreementRequest, AgreementSet},
     uses::{
-        LineageInfo, RunQuestion, SignedTotals, TotalsQuestion, UseCheck, UseInfo, UseQuestion,
+        LineageDetails, LineageInfo, RunQuestion, SignedTotals, TotalsQuestion, UseCheck,
+        UseDetails, UseInfo, UseQuestion,
     },
 };
 use attestry_platform::limits::USES_MAX;
@@ -51,15 +52,21 @@ impl Client {
     /// # Errors
     /// A [`Failure`] if there is none, or it is not for this key.
     pub async fn lineage(&self, submission: Uuid) -> Result<LineageInfo, Failure> {
+        Ok(self.lineage_details(submission).await?.into())
+    }
+
+    /// The same with the rest of each usage record.
+    #[doc(hidden)]
+    pub async fn lineage_details(&self, submission: Uuid) -> Result<LineageDetails, Failure> {
         let path = format!("/api/v1/submissions/{submission}/lineage");
-        let mut found: LineageInfo = self.get_signed(&path).await?;
-        let mut last = found.uses.last().map(|used| used.index);
+        let mut found: LineageDetails = self.get_signed(&path).await?;
+        let mut last = found.uses.last().map(|used| used.info.index);
         // Most pieces of work have one page of them.
         while let Some(before) = last.filter(|_| found.uses.len() >= USES_MAX as usize) {
-            let older: LineageInfo = self.get_signed(&format!("{path}?before={before}")).await?;
+            let older: LineageDetails = self.get_signed(&format!("{path}?before={before}")).await?;
             // A service that goes back, or in a circle, is not followed.
-            last = older.uses.last().map(|used| used.index).filter(|index| *index < before);
-            found.uses.extend(older.uses.into_iter().filter(|used| used.index < before));
+            last = older.uses.last().map(|used| used.info.index).filter(|index| *index < before);
+            found.uses.extend(older.uses.into_iter().filter(|used| used.info.index < before));
         }
         Ok(found)
     }
@@ -248,14 +255,13 @@ impl Client {
     /// A [`Failure`].
     #[doc(hidden)]
     pub async fn all_uses(&self) -> Result<Vec<UseInfo>, Failure> {
-        let (mut all, mut before) = (Vec::new(), u64::MAX);
-        loop {
-            let page: Vec<UseInfo> =
-                self.get_signed(&format!("/api/v1/uses?before={before}")).await?;
-            // A service that does not move on is not followed.
-            let Some(last) = page.last().filter(|it| it.index < before) else { return Ok(all) };
-            before = last.index;
-            all.extend(page);
-        }
+        self.pages("/api/v1/uses", |used: &UseInfo| used.index).await
+    }
+
+    /// The same with the rest of each record, or only the runs that may have used the content of a case.
+    #[doc(hidden)]
+    pub async fn use_details(&self, case: Option<Uuid>) -> Result<Vec<UseDetails>, Failure> {
+        let query = case.map(|case| format!("?case={case}")).unwrap_or_default();
+        self.pages(&format!("/api/v1/uses{query}"), |used: &UseDetails| used.info.index).await
     }
 }

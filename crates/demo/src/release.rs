@@ -76,8 +76,9 @@ pub async fn release(
     output.good(format_args!(
         "{CONSUMER} runs an evaluation on it, and signs a usage record: entry {index}"
     ));
-    let found = consumer.lineage(submitted.id).await?;
+    let found = consumer.lineage_details(submitted.id).await?;
     print_lineage(&found, output);
+    let found = LineageInfo::from(found);
     match found.uses.iter().any(|used| used.run == RUN) {
         true => Ok(found),
         false => Err(Failure::refused(

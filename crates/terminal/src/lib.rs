@@ -14,6 +14,6 @@ pub use self::{
     capture::{Outcome, capture, captured},
     output::{Output, plain},
     progress::{set_progress_note, show_event, show_progress},
-    reports::{describe_release, describe_use, print_decision, print_lineage},
+    reports::{describe_release, describe_use, describe_use_notes, print_decision, print_lineage},
     runtime::{block_on, block_on_few_threads, stop_signal},
 };

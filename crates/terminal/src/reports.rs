@@ -2,7 +2,7 @@
 
 use attestry_api::{
     clearance::ClearAnswer,
-    releases::uses::{LineageInfo, ReleaseLineage, ReleaseName, UseInfo},
+    releases::uses::{Inclusion, LineageDetails, ReleaseLineage, ReleaseName, UseDetails, UseInfo},
 };
 
 use crate::output::{Output, plain};
@@ -23,7 +23,7 @@ pub fn print_decision(decision: &ClearAnswer, output: &Output) {
 }
 
 /// Prints a submission's releases and runs.
-pub fn print_lineage(lineage: &LineageInfo, output: &Output) {
+pub fn print_lineage(lineage: &LineageDetails, output: &Output) {
     output.heading(format_args!("submission {}", lineage.submission));
     if lineage.releases.is_empty() {
         output.line("  it is not in any release");
@@ -36,13 +36,32 @@ pub fn print_lineage(lineage: &LineageInfo, output: &Output) {
                 "      received and verified by the holder of {key}, entry {index}"
             ));
         }
-        for used in lineage.uses.iter().filter(|used| used.release == *release) {
-            output.line(format_args!("      → {}", describe_use(used)));
-            if used.only.is_none() {
-                output.line("        of the whole release; it may have left this submission out if that was suspended or recalled by then");
+        for used in lineage.uses.iter().filter(|used| used.info.release == *release) {
+            output.line(format_args!("      → {}", describe_use(&used.info)));
+            for note in describe_use_notes(used) {
+                output.line(format_args!("        {note}"));
             }
         }
     }
+}
+
+/// The lines that qualify a usage record: whether its run included the work in question, and its exceptions.
+pub fn describe_use_notes(used: &UseDetails) -> Vec<String> {
+    let inclusion = used.inclusion.and_then(|it| match it {
+        Inclusion::Reported => None,
+        Inclusion::Possible => Some("only possible: it is not certain that the lab received this work"),
+        Inclusion::LeftOut => Some(
+            "left out, according to the lab: this work was already suspended, recalled or superseded",
+        ),
+        Inclusion::RuledOut => {
+            Some("not included: the lab had not received this work, or had confirmed its deletion")
+        }
+    });
+    let exceptions = used
+        .exceptions
+        .iter()
+        .map(|it| format!("exception to clause {}: {}", plain(&it.clause), plain(&it.text)));
+    inclusion.map(str::to_owned).into_iter().chain(exceptions).collect()
 }
 
 pub fn describe_release(release: &ReleaseName) -> String {

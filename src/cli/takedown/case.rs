@@ -5,6 +5,7 @@ use std::{collections::BTreeSet, fmt::Write as _, path::PathBuf, process::ExitCo
 
 use attestry_api::legal::cases::{CaseDetails, CaseInfo, CaseShown, OpenCaseRequest};
 use attestry_api::legal::matters::{CaseListed, LetterRequest};
+use attestry_api::releases::uses::{Inclusion, UseDetails};
 use attestry_client::Client;
 use attestry_proof::payload::{
     case::CaseState,
@@ -226,11 +227,22 @@ fn list(caller: &Caller, output: &Output) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// A case, and the usage records of the runs that may have used its content.
+async fn with_uses(client: &Client, id: Uuid) -> Result<(CaseShown, Vec<UseDetails>), Failure> {
+    let case = client.case_shown(id).await?;
+    let uses = if case.details.uses.is_empty() {
+        Vec::new()
+    } else {
+        client.use_details(Some(id)).await?
+    };
+    Ok((case, uses))
+}
+
 fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure> {
-    let case =
-        block_on(async { arguments.caller.connect().await?.case_shown(arguments.case).await })?;
+    let (case, uses) =
+        block_on(async { with_uses(&arguments.caller.connect().await?, arguments.case).await })?;
     output.heading(format_args!("case {}", case.details.case.id));
-    output.line(told(&case));
+    output.line(told(&case, &uses));
     tell_contractors(&case, output);
     for submission in &case.without_address {
         output.line(format_args!(
@@ -240,7 +252,9 @@ fn show(arguments: &ShowArguments, output: &Output) -> Result<ExitCode, Failure>
     }
     tell_related(&case, output);
     crate::cli::flags::tell_duplicates(&case.duplicate_submissions, output);
-    output.json(&case);
+    let mut json = serde_json::json!(case);
+    json["uses"] = serde_json::json!(uses);
+    output.json(&json);
     Ok(ExitCode::SUCCESS)
 }
 
@@ -273,7 +287,10 @@ fn tell_contractors(case: &CaseShown, output: &Output) {
 }
 
 /// A case, in lines.
-fn told(CaseShown { details, paused_deadlines, matter, .. }: &CaseShown) -> String {
+fn told(
+    CaseShown { details, paused_deadlines, matter, .. }: &CaseShown,
+    uses: &[UseDetails],
+) -> String {
     let CaseDetails { case, concerned, notice, history, next, approvals, .. } = details;
     let mut text = format!(
         "  {} in {}, by {}: {}\n",
@@ -347,9 +364,14 @@ fn told(CaseShown { details, paused_deadlines, matter, .. }: &CaseShown) -> Stri
     for other in others_like(details) {
         line(format_args!("  {other}"));
     }
-    for used in &details.uses {
-        let version = &used.release.version;
-        line(format_args!("  used by {}; release {version}", describe_use(used)));
+    for used in uses {
+        let is_certain = used.inclusion.is_none_or(|it| it == Inclusion::Reported);
+        let how = if is_certain { "used" } else { "possibly used" };
+        let version = &used.info.release.version;
+        line(format_args!("  {how} by {}; release {version}", describe_use(&used.info)));
+        for note in attestry_terminal::describe_use_notes(used) {
+            line(format_args!("    {note}"));
+        }
     }
     match next.is_empty() {
         true => line(format_args!("  there is no next step")),
@@ -601,10 +623,10 @@ fn approve(arguments: &ApproveArguments, output: &Output) -> Result<ExitCode, Fa
     let note = note.map(|text| read::<Passage>("--note", text)).transpose()?;
     let object = block_on(async {
         let client = arguments.caller.connect().await?;
-        let shown = client.case_shown(arguments.case).await?;
+        let (shown, uses) = with_uses(&client, arguments.case).await?;
         let body = case_approval(&shown.details, note)?;
         // What is agreed to is shown before it is signed.
-        output.line(told(&shown));
+        output.line(told(&shown, &uses));
         tell_contractors(&shown, output);
         tell_related(&shown, output);
         state(&client, body, &arguments.signing, output).await

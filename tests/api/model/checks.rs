@@ -47,6 +47,13 @@ impl World {
             None
         };
         eventually("the service agrees with the facts", agrees).await;
+        // Holds, erasures and restores must not change what a summary counts or reveals.
+        for it in self.facts.submissions.iter().rev() {
+            if let Some(copy) = it.copies.iter().rfind(|copy| !copy.is_lost) {
+                let program = self.facts.seat_of(it).program;
+                return Box::pin(self.compare_summary(program, &copy.release)).await;
+            }
+        }
     }
 
     async fn compare(&self) -> Checked {

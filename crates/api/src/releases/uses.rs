@@ -62,6 +62,48 @@ pub struct UseInfo {
     pub only: Option<Vec<Uuid>>,
 }
 
+/// Whether a run included a submission, from the most certain to the least.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Inclusion {
+    /// The lab's record says so.
+    Reported,
+    /// The lab may have received the submission, as after an interrupted download.
+    Possible,
+    /// The submission was suspended, recalled or superseded by then, and the record says that such work had been removed.
+    LeftOut,
+    /// The lab had not received the submission, or had confirmed its deletion.
+    RuledOut,
+}
+
+/// A clause that the signer of a usage record did not affirm.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct UseException {
+    /// The clause's ID.
+    pub clause: String,
+    /// The signer's explanation.
+    pub text: String,
+}
+
+/// A run that used a release, with the rest of its usage record.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct UseDetails {
+    #[serde(flatten)]
+    pub info: UseInfo,
+    /// The clauses that the record does not affirm.
+    #[serde(default)]
+    pub exceptions: Vec<UseException>,
+    /// Whether the record says that the run included suspended, recalled or superseded submissions.
+    #[serde(default)]
+    pub included_recalled: bool,
+    /// In a lineage, whether the run included the submission; for a case, whether it included any of its content.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inclusion: Option<Inclusion>,
+}
+
 /// A consumer's confirmation that they received and verified a release.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct ArrivalInfo {
@@ -89,6 +131,24 @@ pub struct LineageInfo {
     pub releases: Vec<ReleaseLineage>,
     /// Runs that used it, newest first.
     pub uses: Vec<UseInfo>,
+}
+
+/// The lineage of a submission, with the rest of each usage record.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct LineageDetails {
+    /// The submission.
+    pub submission: Uuid,
+    /// Releases that list it, newest first.
+    pub releases: Vec<ReleaseLineage>,
+    /// Runs of those releases that name it or name no submission, newest first.
+    pub uses: Vec<UseDetails>,
+}
+
+impl From<LineageDetails> for LineageInfo {
+    fn from(LineageDetails { submission, releases, uses }: LineageDetails) -> Self {
+        Self { submission, releases, uses: uses.into_iter().map(|it| it.info).collect() }
+    }
 }
 
 /// The run to look up. Its name goes in the body because it may be confidential and URLs are often

@@ -78,6 +78,14 @@ impl Lists {
         )?;
         rewrite(writer, OPENINGS, &Vec::from_iter(all.iter().map(|it| &it.openings)), &sources)
     }
+
+    /// Replaces the attestations of the members on disk that have newer ones in the file `newer`.
+    pub(crate) fn restate(writer: &Writer, newer: PathBuf) -> io::Result<()> {
+        let (lists, newer) = (Self::read(writer.directory(), None)?, read_attestations(newer)?);
+        let source = |id: &Uuid| (*id, usize::from(newer.records.contains_key(id)));
+        let sources = lists.openings.records.keys().map(source).collect();
+        rewrite(writer, ATTESTATIONS, &[&lists.attestations, &newer], &sources)
+    }
 }
 
 impl List {

@@ -150,7 +150,10 @@ impl Transfer<'_> {
     }
 
     async fn request(&self, wanted: &Wanted) -> Result<Response, Error> {
-        let query = query(wanted);
+        let mut query = query(wanted);
+        if wanted.after.is_some() && wanted.again.is_empty() {
+            query.push_str("&restated=true");
+        }
         Ok(match &self.access {
             Access::Key(release) => {
                 let content =

@@ -32,6 +32,7 @@ use crate::{
     directory::{
         WORK, Writer, exists,
         identity::{OTHER_RELEASE, RELEASE_SUFFIX, Stated, install_members, release_statements},
+        lists::Lists,
         remove_all,
         saved::is_folder,
     },
@@ -44,6 +45,8 @@ const LIST_BYTES_MAX: u64 = (MAX_MEMBERS * LINE_BYTES) as u64;
 const ATTESTATIONS_MAX: usize = 8 * MAX_STATEMENT_BYTES;
 /// Most statements that come before the release's own: the genesis and the successions.
 const INTRODUCTIONS_MAX: usize = 1000;
+/// The archive's folder with newer attestations of members on disk, and the temporary file that collects them.
+const RESTATED: &str = "restated";
 /// Bytes copied at once.
 pub(super) const CHUNK_BYTES: usize = 256 << 10;
 
@@ -122,7 +125,12 @@ impl Unpacker {
 
     /// Unpacks the archive. Returns the reinstated members that are not on disk.
     pub(super) fn unpack(mut self, archive: impl Read) -> io::Result<BTreeSet<Uuid>> {
+        let restated = self.writer.temporary(RESTATED);
+        remove_all(&restated)?;
         let absent = self.unpack_entries(archive)?;
+        if exists(&restated) {
+            Lists::restate(&self.writer, restated)?;
+        }
         if self.partial_openings.take().is_some() {
             remove_all(&self.directory.join(PARTIAL_OPENINGS))?;
         }
@@ -159,6 +167,11 @@ impl Unpacker {
                     }
                     self.recalled = reinstated::finally_recalled(&self.directory)?;
                     has_checkpoint = true;
+                }
+                Some((RESTATED, _)) => {
+                    let (path, mut options) = (self.writer.temporary(RESTATED), OpenOptions::new());
+                    let mut file = options.create(true).append(true).open(path)?;
+                    file.write_all(&read(&mut entry, ATTESTATIONS_MAX)?)?;
                 }
                 Some(("attestations", _)) => {
                     self.pending_attestations = read(&mut entry, ATTESTATIONS_MAX)?

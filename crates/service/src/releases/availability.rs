@@ -26,6 +26,11 @@ impl Availability {
         self.0.iter().rfind(|(index, ..)| *index < at).is_none_or(|(.., it)| it.contains(&purpose))
     }
 
+    /// Whether the submission got a status between two positions.
+    pub(super) fn changed_between(&self, after: LeafIndex, before: LeafIndex) -> bool {
+        self.0.iter().any(|(index, ..)| after < *index && *index < before)
+    }
+
     /// Whether a download for this purpose that began at this position and time can have had the submission.
     pub(super) fn may_deliver(&self, purpose: Purpose, at: LeafIndex, began: Timestamp) -> bool {
         let until = began.unix_seconds() + DOWNLOAD_SECONDS_MAX;

@@ -65,6 +65,8 @@ pub struct Download {
     pub(super) is_by_link: bool,
     /// Whether whoever takes it may have nothing but plain tools.
     pub(super) is_for_plain_tools: bool,
+    /// Whether the client takes newer attestations of members that it has.
+    pub(super) takes_restated: bool,
 }
 
 impl Download {
@@ -82,6 +84,13 @@ impl Download {
         again.sort_unstable();
         again.dedup();
         Self { after, again, ..self }
+    }
+
+    /// The same with or without the newest attestations of the members up to `after` that were amended since the release.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_restated(self, takes_restated: bool) -> Self {
+        Self { takes_restated, ..self }
     }
 
     /// The same without what is there of a member. If that one is not handed over any more, nothing is left out.
@@ -172,6 +181,7 @@ impl ReleasesService {
             begun: None,
             is_by_link,
             is_for_plain_tools,
+            takes_restated: false,
         })
     }
 
@@ -263,12 +273,23 @@ impl ReleasesService {
     /// consumer has, as after a withdrawal for one of them.
     pub(super) async fn narrowing_status(
         &self,
-        Download { release, snapshot, .. }: &Download,
+        download: &Download,
         record: &SubmissionRecord,
         consent: attestry_store::ledger::PurposeSet,
     ) -> Result<Vec<Proven>, ServiceError> {
-        let purposes = record.published.map(|word| word.purposes).unwrap_or_default();
-        if !purposes.contains(release.said.purpose) || consent.without(purposes).is_empty() {
+        if record.published.is_some_and(|it| consent.without(it.purposes).is_empty()) {
+            return Ok(Vec::new());
+        }
+        self.clearing_status(download, record).await
+    }
+
+    /// The newest status of a member, if that clears it for the release.
+    pub(super) async fn clearing_status(
+        &self,
+        Download { release, snapshot, .. }: &Download,
+        record: &SubmissionRecord,
+    ) -> Result<Vec<Proven>, ServiceError> {
+        if !record.published.is_some_and(|it| it.purposes.contains(release.said.purpose)) {
             return Ok(Vec::new());
         }
         let (subject, mut from, mut newest) = (Subject::Submission(record.id), record.opened, None);

@@ -1,4 +1,4 @@
-//! Where a release went. This module alone decides whether a download had a member, and whether a run can have used it.
+//! Where a release went. This module alone decides whether a download had a member, and whether a lab had it for a run.
 
 use std::collections::HashMap;
 
@@ -98,8 +98,8 @@ impl ReleaseHistory {
         own.peek().is_some() && own.all(|it| it.delivery.is_some())
     }
 
-    /// How certain it is that the run in the entry at `index` used a member; `None` if the records rule that out.
-    pub(crate) fn used(
+    /// How certain it is that the lab had a member for the run in the entry at `index`; `None` if the records rule that out.
+    pub(crate) fn had_for(
         &self,
         (lab, index, run): (Thumbprint, LeafIndex, &Use),
         member: Uuid,

@@ -4,12 +4,11 @@
 use std::collections::BTreeSet;
 
 use attestry_api::releases::uses::UseCheck;
-use attestry_drafting::uses::{Departures, RECALLS_CLAUSE};
+use attestry_drafting::uses::Departures;
 use attestry_proof::{
     payload::{
         Official, Payload, StatementKind,
         consumer::Use,
-        envelope::Answer,
         fields::{SubmissionId, Timestamp},
         key_event::MemberRole,
     },
@@ -23,7 +22,7 @@ use attestry_store::{
 };
 use uuid::Uuid;
 
-use super::{MEMBERS_PER_PAGE, ReleasesService};
+use super::{MEMBERS_PER_PAGE, ReleasesService, inclusion::admits_recalled};
 use crate::{
     ServiceError, boxed,
     clearance::recall::disposition_in,
@@ -33,12 +32,6 @@ use crate::{
     },
     notifications::notices::release_link,
 };
-
-/// Whether the signer of a usage record did not affirm that recalled submissions had been removed.
-fn admits_recalled(record: &Official<Use>) -> bool {
-    let answers = &record.envelope().answers;
-    answers.iter().any(|it| it.clause.as_str() == RECALLS_CLAUSE && it.answer != Answer::Yes)
-}
 
 impl ReleasesService {
     /// The clauses that a report contradicts, each with the text of its exception.
@@ -89,20 +82,6 @@ impl ReleasesService {
             }
         }
         Ok(check)
-    }
-
-    /// Whether the usage record at this position says that its run included recalled work.
-    pub(super) async fn included_recalled(
-        &self,
-        release: Uuid,
-        index: LeafIndex,
-    ) -> Result<bool, ServiceError> {
-        let Some((bytes, sealed)) = self.kernel.payload_of(release, index).await? else {
-            return Ok(false);
-        };
-        Ok(
-            matches!(Payload::parse(&bytes, sealed)?, Payload::Use(record) if admits_recalled(&record)),
-        )
     }
 
     async fn count_restricted(

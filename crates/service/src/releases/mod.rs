@@ -12,6 +12,7 @@ mod evidence;
 mod facade;
 pub(crate) mod facts;
 pub(crate) mod history;
+pub(crate) mod inclusion;
 mod links;
 mod lost;
 mod misuse;

@@ -3,6 +3,7 @@
 //! First `statements/` and `checkpoint`, for plain tools with `members.jsonl` before them; then for each
 //! member in ascending order `openings/<id>` (a line of `openings.jsonl`), `attestations/<id>` (signed
 //! envelopes with their facts, one after the other) and its files.
+//! On request, a member that the client has, and that was amended since the release, gets `restated/<id>`: its newest attestations.
 //! Members that may not be handed over any more have the published words about them instead. A damaged one is left out.
 
 use std::{
@@ -255,21 +256,51 @@ impl ReleasesService {
                 explained.extend(words.are_complete.then_some(id));
                 archive.add_statements(words.statuses)?;
             }
-            // The consumer has these already, so only a statement since the release can have narrowed them. After an
-            // amendment, the consent in the consumer's copy may be wider than the newest.
             let received =
                 page.iter().filter(|it| it.current && Some(it.member.submission) <= download.after);
             let received: Vec<Uuid> = received.map(|it| it.member.submission).collect();
             for record in archive.wait(self.records_of(&received))? {
                 if record.said.0 >= download.release.said.judged_at {
-                    archive.add_statements(archive.wait(self.narrowing_status(
-                        download,
-                        &record,
-                        Purpose::ALL.iter().copied().collect(),
-                    ))?)?;
+                    self.write_restated(&record, download, archive)?;
                 }
             }
         }
+    }
+
+    /// Updates a member that the consumer has, and about which something was said since the release.
+    fn write_restated(
+        &self,
+        record: &SubmissionRecord,
+        download: &Download,
+        archive: &mut Archive,
+    ) -> io::Result<()> {
+        if !download.takes_restated {
+            // The consent in the consumer's copy may be wider than the newest.
+            let status =
+                self.narrowing_status(download, record, Purpose::ALL.iter().copied().collect());
+            return archive.add_statements(archive.wait(status)?);
+        }
+        // Always the newest status, because the copy may have an earlier one with fewer purposes.
+        archive.add_statements(archive.wait(self.clearing_status(download, record))?)?;
+        let (snapshot, judged_at) = (&download.snapshot, download.release.said.judged_at);
+        if !record.last_attested.is_some_and(|it| (judged_at..snapshot.head.size.0).contains(&it.0))
+        {
+            return Ok(());
+        }
+        let attestations = match archive
+            .runtime
+            .block_on(self.released_attestations(record.id, snapshot))
+        {
+            Err(error) if error.is_damage() => {
+                tracing::error!(submission = %record.id, %error, "not updated in a download, because it cannot be read; run attestry fsck");
+                return Ok(());
+            }
+            read => read.map_err(io::Error::other)?,
+        };
+        for key in attestations.signers {
+            archive.add_statements(archive.wait(self.key_evidence(key, snapshot))?)?;
+        }
+        archive.add(&format!("restated/{}", record.id), &attestations.statements.concat())
     }
 
     pub(super) async fn records_of(

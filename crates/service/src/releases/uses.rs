@@ -201,7 +201,17 @@ impl ReleasesService {
         if self.kernel.ledger.uses().lists(release.record.id, &named).await? {
             return Ok(());
         }
-        let reason = "the release does not have all of them".into();
+        let mut foreign = Vec::new();
+        for id in named.chunks(1) {
+            if !self.kernel.ledger.uses().lists(release.record.id, id).await? {
+                foreign.extend_from_slice(id);
+            }
+        }
+        let first = foreign.first().copied().unwrap_or_default();
+        let reason = match foreign.len() {
+            0 | 1 => format!("the release does not have {first}"),
+            count => format!("the release does not have {count} of them, such as {first}"),
+        };
         Err(ServiceError::Malformed { what: "list of submissions", reason })
     }
 

@@ -77,11 +77,15 @@ async fn open_with(
     let checkpointer = is_writer.then(|| Arc::new(Checkpointer::new(options.clone())));
     // Page caches in KiB, each for one connection.
     let (options, connections) = match role {
-        PoolRole::Writer | PoolRole::Keyring => {
+        PoolRole::Writer => {
             (options.pragma("cache_size", "-16384").pragma("secure_delete", "on"), 1)
         }
+        PoolRole::Keyring => {
+            (options.pragma("cache_size", "-4096").pragma("secure_delete", "on"), 1)
+        }
+        // A reader's cache is emptied by every commit.
         PoolRole::Readers { connections } => {
-            (options.pragma("cache_size", "-4096").pragma("query_only", "on"), connections)
+            (options.pragma("cache_size", "-2048").pragma("query_only", "on"), connections)
         }
         PoolRole::Tokens => (options.pragma("cache_size", "-2048"), 1),
     };

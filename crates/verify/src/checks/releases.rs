@@ -23,12 +23,11 @@ impl List<'_> {
     /// A status does not name its files, and only the statuses before it show whether they were amended.
     fn newer_statuses(&mut self, release: &ReleaseReport) {
         for proof in self.report.status_proofs.iter().filter(|it| !it.purposes.is_empty()) {
-            let Some(entry) = proof.claim.status_entry.filter(|it| *it >= release.status.as_of)
-            else {
+            if proof.claim.status_entry.is_none_or(|it| it < release.status.as_of) {
                 continue;
-            };
+            }
             let text = format!(
-                "the status of {} is newer than the release and may be for amended files; a log export that reaches entry {entry} would show that",
+                "the status of {} is newer than the release and may be for amended files; export the release again, which reports it if its files have changed",
                 proof.submission
             );
             self.add("newer-status", Basis::NotChecked, text)

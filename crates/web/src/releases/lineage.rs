@@ -105,7 +105,8 @@ async fn page(
     let (uses, branches) = match submission {
         Some(submission) => {
             let found = lineage(app, key, submission, before).await?;
-            let branches = branches(f, key, &found);
+            let runs = Run::load(app, f, key, &found.uses, Some(submission)).await?;
+            let branches = branches(&found, runs);
             (found.uses, branches)
         }
         None => {
@@ -166,15 +167,16 @@ async fn lineage(
     }
 }
 
-fn branches(f: &Frame, key: &KeyRecord, found: &Lineage) -> Vec<Branch> {
+fn branches(found: &Lineage, mut runs: Vec<Run>) -> Vec<Branch> {
     let branch = |ReleaseOf { release, arrivals }: &ReleaseOf| {
-        let uses = found.uses.iter().filter(|it| it.release.id == release.id);
+        let is_of_release =
+            |it: &mut Run| (&it.program, &it.version) == (&release.program, &release.version);
         Branch {
             program: release.program.clone(),
             version: release.version.clone(),
             purpose: release.purpose.as_str(),
             arrivals: arrivals.iter().map(|it| it.index.0).collect(),
-            runs: uses.map(|told| Run::of(f, key, told)).collect(),
+            runs: runs.extract_if(.., is_of_release).collect(),
         }
     };
     found.releases.iter().map(branch).collect()

@@ -55,6 +55,10 @@ pub(super) struct Run {
     pub by: Option<Thumbprint>,
     /// Their name, if the reader may see it.
     pub by_name: Option<String>,
+    /// Whether its record says that it included recalled work.
+    pub included_recalled: bool,
+    /// Whether it included the submission in question, and its record's exceptions.
+    pub notes: Vec<String>,
 }
 
 /// The word for a use in the `run-` messages.
@@ -68,7 +72,7 @@ pub(super) fn kind_of(said: &attestry_proof::payload::consumer::Use) -> &'static
 }
 
 impl Run {
-    pub(super) fn of(f: &Frame, reader: &KeyRecord, told: &UseTold) -> Self {
+    fn of(f: &Frame, reader: &KeyRecord, told: &UseTold) -> Self {
         let UseTold { index, by, release, said } = told;
         let only = said.members.named().iter().map(|id| (id.0, short_id(id.0))).collect();
         Self {
@@ -82,7 +86,37 @@ impl Run {
             only,
             by: (*by != reader.key.thumbprint()).then_some(*by),
             by_name: None,
+            included_recalled: false,
+            notes: Vec::new(),
         }
+    }
+
+    /// One for each of `uses`, in their order. With a `submission`, the notes say whether each run included it.
+    pub(super) async fn load(
+        app: &AppState,
+        f: &Frame,
+        reader: &KeyRecord,
+        uses: &[UseTold],
+        submission: Option<Uuid>,
+    ) -> Result<Vec<Self>, Problem> {
+        use attestry_api::releases::uses::Inclusion;
+
+        let mut runs = Vec::from_iter(uses.iter().map(|told| Self::of(f, reader, told)));
+        for details in app.service.releases.use_details(uses, submission).await? {
+            let Some(run) = runs.iter_mut().find(|it| it.index == details.info.index) else {
+                continue;
+            };
+            run.included_recalled = details.included_recalled;
+            run.notes.extend(match details.inclusion {
+                None | Some(Inclusion::Reported) => None,
+                Some(Inclusion::Possible) => Some(f.say("run-possible")),
+                Some(Inclusion::LeftOut) => Some(f.say("run-left-out")),
+                Some(Inclusion::RuledOut) => Some(f.say("run-ruled-out")),
+            });
+            let exceptions = details.exceptions.into_iter();
+            run.notes.extend(exceptions.map(|it| f.with("run-exception", "text", it.text)));
+        }
+        Ok(runs)
     }
 }
 
@@ -104,7 +138,7 @@ pub(super) async fn named_runs(
     key: &KeyRecord,
     uses: &[UseTold],
 ) -> Result<Vec<Run>, Problem> {
-    let mut runs = Vec::from_iter(uses.iter().map(|told| Run::of(f, key, told)));
+    let mut runs = Run::load(app, f, key, uses, None).await?;
     let people = match app
         .service
         .identity

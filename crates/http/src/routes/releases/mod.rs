@@ -238,6 +238,9 @@ pub(super) struct After {
     #[serde(default, deserialize_with = "submission_ids")]
     #[param(value_type = Option<String>)]
     again: Vec<Uuid>,
+    /// Also send the newest attestations of members up to `after` that were amended since the release, as `restated/<id>`.
+    #[serde(default)]
+    restated: bool,
 }
 
 impl After {
@@ -250,7 +253,7 @@ impl After {
     pub(super) fn narrow(self, download: Download) -> Download {
         let files = usize::try_from(self.files).unwrap_or(usize::MAX);
         let begun = self.within.map(|submission| Begun { submission, files, bytes: self.bytes });
-        download.going_on_in(begun).repairing(self.again, self.after)
+        download.with_restated(self.restated).going_on_in(begun).repairing(self.again, self.after)
     }
 }
 

@@ -3,8 +3,8 @@
 use attestry_api::{
     problem::Problem,
     releases::uses::{
-        LineageInfo, ReleaseLineage, RunQuestion, SignedTotals, TotalsQuestion, UseCheck, UseInfo,
-        UseQuestion,
+        LineageDetails, ReleaseLineage, RunQuestion, SignedTotals, TotalsQuestion, UseCheck,
+        UseDetails, UseQuestion,
     },
 };
 use attestry_proof::{
@@ -53,7 +53,7 @@ struct Run {
 #[utoipa::path(
     get, path = "/api/v1/uses", operation_id = "list_uses", tag = "Releases", params(Run, Before),
     responses(
-        (status = 200, body = Vec<UseInfo>, description = "At most 200, newest first"),
+        (status = 200, body = Vec<UseDetails>, description = "At most 200, newest first"),
         (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a consumer, legal officer, administrator or auditor of the program"),
         (status = 404, body = Problem, description = "Case not found or not visible to the caller"),
@@ -65,33 +65,33 @@ async fn list(
     Query(of): Query<Run>,
     Query(page): Query<Before>,
     caller: Caller,
-) -> Result<Json<Vec<UseInfo>>, Problem> {
+) -> Result<Json<Vec<UseDetails>>, Problem> {
     let (key, before) = (&caller.key, page.index());
-    let uses = match (of.run.as_deref(), of.case.as_deref()) {
-        (run, None) => app.service.releases.uses(key, run, before).await?,
-        (None, Some(case)) => app.service.legal.uses_in_case(key, case_id(case)?, before).await?,
+    let (releases, legal) = (&app.service.releases, &app.service.legal);
+    Ok(Json(match (of.run.as_deref(), of.case.as_deref()) {
+        (run, None) => releases.use_details(&releases.uses(key, run, before).await?, None).await?,
+        (None, Some(case)) => legal.use_details_in_case(key, case_id(case)?, before).await?,
         (Some(_), Some(_)) => {
             return Err(Problem::malformed("filter by run or by case, not both"));
         }
-    };
-    Ok(Json(uses.iter().map(UseInfo::from).collect()))
+    }))
 }
 
 /// Look up what a run used. Same as `GET` with `run`, but keeps the run's name out of the URL.
 #[utoipa::path(
     post, path = "/api/v1/uses", operation_id = "find_uses", tag = "Releases", request_body = RunQuestion,
     responses(
-        (status = 200, body = Vec<UseInfo>, description = "At most 200, newest first"),
+        (status = 200, body = Vec<UseDetails>, description = "At most 200, newest first"),
         (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 403, body = Problem, description = "Not a consumer, legal officer, administrator or auditor of the program"),
     ),
     security(("request-token" = []))
 )]
-async fn find(State(app): App, body: SignedBody) -> Result<Json<Vec<UseInfo>>, Problem> {
+async fn find(State(app): App, body: SignedBody) -> Result<Json<Vec<UseDetails>>, Problem> {
     let RunQuestion { run, before } = json_body(&body.bytes)?;
     let before = LeafIndex(before.unwrap_or(u64::MAX));
     let uses = app.service.releases.uses(&body.key, Some(&run), before).await?;
-    Ok(Json(uses.iter().map(UseInfo::from).collect()))
+    Ok(Json(app.service.releases.use_details(&uses, None).await?))
 }
 
 /// Get the lineage of a submission: its releases, their recipients and the runs that used it,
@@ -100,7 +100,7 @@ async fn find(State(app): App, body: SignedBody) -> Result<Json<Vec<UseInfo>>, P
     get, path = "/api/v1/submissions/{id}/lineage", operation_id = "show_lineage", tag = "Releases",
     params(("id" = Uuid, Path, description = "Submission"), Before),
     responses(
-        (status = 200, body = LineageInfo, description = "The submission's lineage"),
+        (status = 200, body = LineageDetails, description = "The submission's lineage"),
         (status = 401, body = Problem, description = "Missing or invalid token"),
         (status = 404, body = Problem, description = "Submission not found or not visible to the caller"),
     ),
@@ -111,13 +111,13 @@ async fn lineage(
     Path(id): Path<String>,
     Query(page): Query<Before>,
     caller: Caller,
-) -> Result<Json<LineageInfo>, Problem> {
+) -> Result<Json<LineageDetails>, Problem> {
     let submission = submission_id(&id)?;
     let found = app.service.releases.lineage(&caller.key, submission, page.index()).await?;
-    Ok(Json(LineageInfo {
+    Ok(Json(LineageDetails {
         submission,
         releases: found.releases.iter().map(ReleaseLineage::from).collect(),
-        uses: found.uses.iter().map(UseInfo::from).collect(),
+        uses: app.service.releases.use_details(&found.uses, Some(submission)).await?,
     }))
 }
 

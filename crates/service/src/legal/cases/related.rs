@@ -256,4 +256,22 @@ impl LegalService {
         runs.truncate(USES_MAX as usize);
         Ok(runs)
     }
+
+    /// The same page, with each run's exceptions and with whether it included the content of the case.
+    #[boxed]
+    #[doc(hidden)]
+    pub async fn use_details_in_case(
+        &self,
+        caller: &KeyRecord,
+        case: Uuid,
+        before: LeafIndex,
+    ) -> Result<Vec<attestry_api::releases::uses::UseDetails>, ServiceError> {
+        let (uses, mut members) =
+            (self.uses_in_case(caller, case, before).await?, std::collections::HashMap::new());
+        for release in std::collections::BTreeSet::from_iter(uses.iter().map(|it| it.release.id)) {
+            let store = self.kernel.ledger.recipients();
+            members.insert(release, store.concerned_in(case, release, u32::MAX).await?);
+        }
+        self.releases.use_details_for(&uses, &members).await
+    }
 }

@@ -2,10 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use attestry_proof::{
-    payload::{StatementKind, fields::Timestamp},
-    size::LeafIndex,
-};
+use attestry_proof::{payload::StatementKind, size::LeafIndex};
 use attestry_store::{releases::ReleaseRecord, sets::try_in_sets};
 use uuid::Uuid;
 
@@ -13,8 +10,8 @@ use crate::{
     ServiceError,
     kernel::read::Kinds,
     releases::{
-        MEMBERS_PER_PAGE, ReleasesService, availability::Availability, restriction::Restriction,
-        uses::UseTold,
+        MEMBERS_PER_PAGE, ReleasesService, availability::Availability, inclusion::Run,
+        restriction::Restriction, uses::UseTold,
     },
 };
 
@@ -79,22 +76,22 @@ impl ReleasesService {
             for member in &page {
                 let id = member.member.submission;
                 let mut is_certain = used_by.is_none() || named.contains(&id);
-                let mut moments = Vec::new();
+                let mut runs = Vec::new();
                 for (Record { told, included_recalled }, follows_download) in &whole {
                     let run = (told.by, told.index, &told.said);
                     if !is_certain
-                        && (!follows_download || history.used(run, id, &no_statuses).is_some())
+                        && (!follows_download || history.had_for(run, id, &no_statuses).is_some())
                     {
-                        is_certain = *included_recalled || member.current && !changed.contains(&id);
-                        moments.push((told.said.used_at, told.index));
+                        is_certain = member.current && !changed.contains(&id);
+                        runs.push(Run::of(told, *included_recalled));
                     }
                 }
-                if is_certain || !moments.is_empty() {
+                if is_certain || !runs.is_empty() {
                     each.push(self.use_of(
                         id,
                         release,
                         member.current,
-                        (!is_certain).then_some(moments),
+                        (!is_certain).then_some(runs),
                     ));
                 } else if !whole.is_empty() {
                     members.removed_before_use.insert(id);
@@ -147,16 +144,16 @@ impl ReleasesService {
         }
     }
 
-    /// `None` if the member was restricted at all the moments at which it may have been used.
+    /// `None` if all the runs that may have used the member left it out.
     async fn use_of(
         &self,
         id: Uuid,
         release: &ReleaseRecord,
         is_current: bool,
-        moments: Option<Vec<(Timestamp, LeafIndex)>>,
+        runs: Option<Vec<Run<'_>>>,
     ) -> Result<(Uuid, Option<Used>), ServiceError> {
-        if let Some(moments) = moments
-            && self.was_restricted(id, release, &moments).await?
+        if let Some(runs) = runs
+            && self.is_left_out(id, release, &runs).await?
         {
             return Ok((id, None));
         }

@@ -34,7 +34,12 @@ release-runs-none = Niemand hat eine Nutzung angegeben, die Sie sehen können.
 run-training = Training von
 run-evaluation = Evaluierung von
 run-recipient = zur Bewertung weitergegeben an
-run-all = alle Einreichungen darin, möglicherweise ohne die bis dahin ausgesetzten oder zurückgerufenen
+run-all = alle Einreichungen darin
+run-all-current = alle Einreichungen darin, außer denen, deren Rückruf dem Labor bekannt war
+run-possible = Nur möglich: Es ist nicht sicher, dass das Labor diese Einreichung erhalten hat.
+run-left-out = Laut Labor ausgelassen: Diese Einreichung war bereits ausgesetzt, zurückgerufen oder ersetzt.
+run-ruled-out = Nicht enthalten: Das Labor hatte diese Einreichung nicht erhalten oder ihre Löschung bestätigt.
+run-exception = Ausnahme: { $text }
 run-only = { $count ->
     [one] { $count } der Einreichungen darin
    *[other] { $count } der Einreichungen darin

@@ -34,7 +34,12 @@ release-runs-none = There are no recorded uses that you can view.
 run-training = training of
 run-evaluation = evaluation of
 run-recipient = shared for grading with
-run-all = all submissions, possibly without those suspended or recalled by then
+run-all = all submissions
+run-all-current = all submissions, except those that the lab knew to be recalled
+run-possible = Only possible: it is not certain that the lab received this submission.
+run-left-out = Left out, according to the lab: this submission was already suspended, recalled or superseded.
+run-ruled-out = Not included: the lab had not received this submission, or had confirmed its deletion.
+run-exception = Exception: { $text }
 run-only = { $count ->
     [one] { $count } submission
    *[other] { $count } submissions

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry};
 
 use attestry_api::{
     legal::matters::{Activity, Basis, Deletion},
-    releases::uses::{names_grader, run_of},
+    releases::uses::{Inclusion, names_grader, run_of},
 };
 use attestry_proof::payload::{
     Payload,
@@ -26,7 +26,8 @@ use crate::{
     legal::LegalService,
     releases::{
         availability::Availability,
-        history::{ReleaseHistory, Report},
+        history::Report,
+        inclusion::{Run, admits_recalled},
         prompts::previewed,
         uses::UseTold,
     },
@@ -37,7 +38,6 @@ struct Members<'a> {
     release: &'a ReleaseRecord,
     ids: &'a [Uuid],
     is_copy: bool,
-    history: &'a ReleaseHistory,
 }
 
 impl Members<'_> {
@@ -68,7 +68,13 @@ impl Members<'_> {
     }
 
     /// Adds a preview or a run. Returns whether the report is about these members, and then whether the claimant may read it.
-    fn add_report(&self, exposure: &mut Exposure, report: &Report) -> Option<bool> {
+    /// For a run, `included` says whether it had each member.
+    fn add_report(
+        &self,
+        exposure: &mut Exposure,
+        report: &Report,
+        included: &[Inclusion],
+    ) -> Option<bool> {
         let Report { index, lab, payload, .. } = report;
         match payload {
             Payload::Access(access) => {
@@ -99,7 +105,13 @@ impl Members<'_> {
                         )
                     }
                 };
-                let used = |id, statuses: &_| self.history.used((*lab, *index, said), id, statuses);
+                let included = HashMap::<_, _>::from_iter(self.ids.iter().zip(included));
+                let used = |id, _: &_| match included[&id] {
+                    Inclusion::Reported => Some(Basis::Reported),
+                    // The lab still had the work, and its record covers only the recalls that it knew of.
+                    Inclusion::Possible | Inclusion::LeftOut => Some(Basis::Possible),
+                    Inclusion::RuledOut => None,
+                };
                 let at = said.used_at.unix_seconds();
                 self.add(exposure, &key, (at, at), used).then_some(false)
             }
@@ -156,7 +168,7 @@ impl LegalService {
         let mut releases: BTreeMap<Uuid, (ReleaseRecord, Vec<Uuid>)> = BTreeMap::new();
         for copy in copies {
             let (id, spared) = (copy.submission, self.releases_without(copy).await?);
-            exposure.statuses.insert(id, self.statuses_of(id).await?);
+            exposure.statuses.insert(id, self.releases.statuses_of(id).await?);
             for release in self.kernel.ledger.uses().releases_with(id, u32::MAX).await? {
                 if !spared.contains(&release.id) {
                     releases.entry(release.id).or_insert((release, Vec::new())).1.push(id);
@@ -179,14 +191,23 @@ impl LegalService {
     ) -> Result<(), ServiceError> {
         let Some(&first) = ids.first() else { return Ok(()) };
         let history = &self.releases.history(release).await?;
-        let members = Members { release, ids, is_copy: requests.is_none(), history };
+        let members = Members { release, ids, is_copy: requests.is_none() };
         for download in &history.downloads {
             let key = members.row(Activity::Received, Party::Member(download.lab));
             let delivered = |id, statuses: &_| history.delivered(download, id, statuses);
             members.add(exposure, &key, download.period(), delivered);
         }
         for report in &history.reports {
-            let Some(is_plain) = members.add_report(exposure, report) else { continue };
+            let mut included = Vec::new();
+            if let Payload::Use(record) = &report.payload {
+                let (said, included_recalled) = (record.body(), admits_recalled(record));
+                let run = Run { lab: report.lab, index: report.index, said, included_recalled };
+                included = self
+                    .releases
+                    .inclusions((release, history), run, ids, &exposure.statuses)
+                    .await?;
+            }
+            let Some(is_plain) = members.add_report(exposure, report, &included) else { continue };
             // One statement can cover both a listed submission and a copy.
             if !members.is_copy || exposure.statements.iter().all(|it| it.index != report.index) {
                 exposure.statements.push(RecipientStatement {
@@ -257,10 +278,10 @@ impl LegalService {
             for &member in members.iter().filter(|_| named.is_empty()) {
                 let statuses = match statuses.entry(member) {
                     Entry::Occupied(known) => known.into_mut(),
-                    Entry::Vacant(new) => new.insert(self.statuses_of(member).await?),
+                    Entry::Vacant(new) => new.insert(self.releases.statuses_of(member).await?),
                 };
                 counts =
-                    history.used((told.by, told.index, &told.said), member, statuses).is_some();
+                    history.had_for((told.by, told.index, &told.said), member, statuses).is_some();
                 if counts {
                     break;
                 }
@@ -268,13 +289,5 @@ impl LegalService {
             kept.extend(counts.then_some(told));
         }
         Ok(kept)
-    }
-
-    async fn statuses_of(&self, submission: Uuid) -> Result<Availability, ServiceError> {
-        let mut statuses = Availability::default();
-        self.kernel
-            .visit_payloads(submission, |entry, payload, _| statuses.add(entry.index, &payload))
-            .await?;
-        Ok(statuses)
     }
 }
