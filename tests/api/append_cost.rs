@@ -103,12 +103,17 @@ async fn statements_and_syncs_grow_with_batches_and_not_with_entries() {
     let whole = cost_of(async { server.attest(&signed).await.status(201) }).await;
     assert_eq!(whole, Cost { statements: LEDGER_STATEMENTS + 3, ..next });
 
-    let many: Vec<_> = (0..64).map(|_| statement(new_id())).collect();
-    let registered =
-        join_all(many.iter().map(|it| async { server.service.register(it).await.unwrap() }));
-    let cost @ Cost { statements, commits, guard_writes: batches } = cost_of(registered).await;
-    // How the entries fall into batches varies, and can add a few statements. A cost for each entry would add 64.
-    let least = LEDGER_STATEMENTS * batches + KEYRING_STATEMENTS * (commits - batches);
-    assert!((least..least + 16).contains(&statements), "{cost:?}");
-    assert!(commits < 64, "{commits} commits");
+    // The number of statements varies a little between attempts, so it has to be exact in one, and close in all.
+    for _ in 0..20 {
+        let many: Vec<_> = (0..64).map(|_| statement(new_id())).collect();
+        let registered =
+            join_all(many.iter().map(|it| async { server.service.register(it).await.unwrap() }));
+        let cost @ Cost { statements, commits, guard_writes: batches } = cost_of(registered).await;
+        let least = LEDGER_STATEMENTS * batches + KEYRING_STATEMENTS * (commits - batches);
+        assert!(commits < 64 && (least..least + 16).contains(&statements), "{cost:?}");
+        if statements == least {
+            return;
+        }
+    }
+    panic!("every batch took more statements than a single entry");
 }
