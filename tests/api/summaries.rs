@@ -249,7 +249,7 @@ async fn lineage_cases_and_summaries_agree_on_whether_a_run_included_suspended_w
     let (lab, late) = (Lab::of(server, &consumer).await, Lab::of(server, &latecomer).await);
     lab.run("release export pilot 1.0 copy").exits(DONE);
     lab.run("use pilot 1.0 --run before --model before --yes").exits(DONE);
-    let case = office.scene.quarantined("nda", &[id.to_string()]).await;
+    let case = office.scene.quarantined("trade-secret", &[id.to_string()]).await;
     server.settle().await;
     lab.run("use pilot 1.0 --run after --model after --yes").exits(DONE);
     lab.run("use pilot 1.0 --run admitted --model admitted --included-recalled --yes").exits(DONE);
@@ -278,7 +278,7 @@ async fn lineage_cases_and_summaries_agree_on_whether_a_run_included_suspended_w
     }
     let path = format!("/api/v1/cases/{case}/exposure?purpose=case");
     let exposure = server.get(&path).by(officer).send().await.status(200).json();
-    let rows = exposure["rows"].as_array().unwrap().iter().filter(|it| it["run"].is_string());
+    let rows = exposure.as_array().unwrap().iter().filter(|it| it["run"].is_string());
     let mut bases = Vec::from_iter(rows.map(|it| format!("{} {}", it["run"], it["basis"])));
     bases.sort();
     assert_eq!(

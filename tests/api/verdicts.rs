@@ -385,13 +385,12 @@ async fn an_existing_copy_follows_amendments_and_withdrawals() {
     office.accept(&work, owner).await;
     office.waive(&office.scene.first, (&work, owner), &["not-on-the-job"]).await.status(201);
     server.settle().await;
-    let before = lab.read("release/tasks.jsonl");
+    let card = || String::from_utf8(lab.read("release/README.md")).unwrap();
+    assert!(card().contains("Submissions that were: 1."));
     assert_eq!(exported(), json!(["training", "evaluation", "redistribution"]));
     lab.run("release export pilot 1.0 new").exits(DONE);
-    let task = |bytes: &[u8]| serde_json::from_slice::<Value>(bytes).unwrap();
-    assert_eq!(task(&before)["on_the_job"], true);
-    assert_eq!(task(&lab.read("release/tasks.jsonl"))["on_the_job"], false);
-    assert_eq!(task(&lab.read("release/tasks.jsonl")), task(&lab.read("new/tasks.jsonl")));
+    assert!(card().contains("Submissions that were: 0. Submissions that were not: 1."));
+    assert_eq!(lab.read("release/tasks.jsonl"), lab.read("new/tasks.jsonl"));
     lab.offline("verify release --strict").exits(DONE);
 
     lab.run(&format!("status {} --proof earlier.cose", work.id)).exits(DONE);

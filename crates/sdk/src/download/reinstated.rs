@@ -2,10 +2,10 @@
 //!
 //! Each download includes the status statements of all members that are not cleared, so a saved status that is not sent
 //! again has ended. The exception is a status that still clears the member for the release, but for fewer other
-//! purposes: it is sent once, and kept.
+//! purposes: it is kept until a newer one replaces it.
 
 use std::{
-    collections::{BTreeSet, HashSet},
+    collections::{BTreeSet, HashMap, HashSet},
     fs, io,
     path::Path,
 };
@@ -50,23 +50,46 @@ pub(super) fn remove_ended_statuses(
 ) -> io::Result<BTreeSet<Uuid>> {
     let (size, mut absent) = (taken_along_at(directory), BTreeSet::new());
     let purpose = purpose_of(directory, brought)?;
+    let newest = newest_statuses(directory, brought)?;
     for entry in fs::read_dir(directory.join(STATEMENTS))? {
         let entry = entry?;
         let name = entry.file_name().to_string_lossy().into_owned();
-        let index = name.strip_suffix(STATUS_SUFFIX).and_then(|index| index.parse::<u64>().ok());
+        let index = status_index(&name);
         // The download does not cover entries after its checkpoint.
         if brought.contains(&name) || index.is_none_or(|index| index >= size.0) {
             continue;
         }
         let word = read_whole(&entry.path(), MAX_STATEMENT_BYTES).unwrap_or_default();
-        let Some(submission) = temporary_status_subject(&word, purpose) else { continue };
-        if directory.join(SUBMISSIONS).join(submission.to_string()).exists() {
+        let Some((submission, is_cleared)) = temporary_status(&word, purpose) else { continue };
+        if is_cleared {
+            // The documents permit only what all of a member's statuses permit.
+            if newest.get(&submission).copied() > index {
+                fs::remove_file(entry.path())?;
+            }
+        } else if directory.join(SUBMISSIONS).join(submission.to_string()).exists() {
             fs::remove_file(entry.path())?;
         } else {
             absent.insert(submission);
         }
     }
     Ok(absent)
+}
+
+fn status_index(name: &str) -> Option<u64> {
+    name.strip_suffix(STATUS_SUFFIX)?.parse().ok()
+}
+
+/// The position of each member's newest downloaded status.
+fn newest_statuses(directory: &Path, brought: &HashSet<String>) -> io::Result<HashMap<Uuid, u64>> {
+    let mut newest = HashMap::new();
+    for (name, index) in brought.iter().filter_map(|name| Some((name, status_index(name)?))) {
+        let bytes = read_whole(&directory.join(STATEMENTS).join(name), MAX_STATEMENT_BYTES)?;
+        if let Some(Payload::Status(said)) = payload(&bytes) {
+            let known = newest.entry(said.body().subject.0).or_insert(index);
+            *known = index.max(*known);
+        }
+    }
+    Ok(newest)
 }
 
 /// The purpose in the downloaded release statement.
@@ -84,11 +107,11 @@ fn payload(statement: &[u8]) -> Option<Payload> {
     crate::directory::identity::parse_public(statement).map(|(_, payload)| payload)
 }
 
-/// The subject of a status, unless that is final or clears it for `purpose`. As in a fresh download, the service is trusted that other statuses
-/// have ended; `--status` checks this against the log.
-fn temporary_status_subject(word: &[u8], purpose: Option<Purpose>) -> Option<Uuid> {
+/// The subject of a status that is not final, and whether it clears that for `purpose`. As in a fresh download, the service is trusted that
+/// such statuses have ended; `--status` checks this against the log.
+fn temporary_status(word: &[u8], purpose: Option<Purpose>) -> Option<(Uuid, bool)> {
     let Payload::Status(said) = payload(word)? else { return None };
     let said = said.body();
     let is_cleared = purpose.is_some_and(|purpose| said.purposes.contains(&purpose));
-    (!said.status.is_final() && !is_cleared).then_some(said.subject.0)
+    (!said.status.is_final()).then_some((said.subject.0, is_cleared))
 }
