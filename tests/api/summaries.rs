@@ -202,6 +202,12 @@ async fn totals_stay_true_after_an_amendment_a_hold_and_an_exception() {
     // The first release now delivers the corrected facts too.
     let earlier = dataset(server, &consumer, json!({ "release": "1.0" })).await;
     assert_eq!(["ai-assistance", "on-the-job"].map(|it| bounds(&earlier, it)), [[1, 3], [4, 5]]);
+    let draft = lab.run("--json summary --release 1.0 --out earlier").exits(DONE).stdout;
+    assert_eq!(draft.matches("This covers only 4 of the 5 submissions.").count(), 2, "{draft}");
+    std::fs::write(lab.path("only"), id.to_string()).unwrap();
+    lab.run("use pilot 1.0 --run one --model one --only only --yes").exits(DONE);
+    let draft = lab.run("--json summary --model one --out one").exits(DONE).stdout;
+    assert!(!draft.contains("Files: ") && draft.contains("submitted is unknown"), "{draft}");
     lab.run(&format!("status {id} --proof amended.cose")).exits(DONE);
     let verdict = lab.offline("verify old amended.cose").exits(DONE).stdout;
     assert!(verdict.lines().last().unwrap().contains("may be for amended files"), "{verdict}");

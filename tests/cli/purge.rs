@@ -223,7 +223,7 @@ fn clear_with_another_request(scene: &Scene, id: &str) {
 #[test]
 fn what_is_cleared_again_with_other_files_goes() {
     let released = Released::taken_along();
-    let Released { scene, ids: [changed, _] } = &released;
+    let Released { scene, ids: [_, changed] } = &released;
     clear_with_another_request(scene, changed);
     let waits = scene.run("lab", &["purge", &scene.at("release")]).exits(DONE).json();
     assert_eq!((&waits["removed"], &waits["cleared_anew"]), (&json!([]), &json!([changed])));
@@ -242,6 +242,8 @@ fn what_is_cleared_again_with_other_files_goes() {
     assert_eq!((&kept["removed"], &kept["suspended"]), (&json!([]), &json!([changed])));
     let member = scene.path(&format!("release/submissions/{changed}"));
     assert!(member.is_dir());
+    assert_eq!(codes(&released.export("1.0", "release").1["report"]), ["not-cleared"]);
+    assert_eq!(told(&released, ("1.0", "release"), changed), ["suspended"; 2]);
 
     // Nor if an interrupted purge had staged it already.
     let staged = scene.path(&format!("release.purge/submissions/{changed}"));

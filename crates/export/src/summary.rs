@@ -174,19 +174,31 @@ fn purpose(totals: &Totals, dataset: &Dataset) -> Item {
     item.ask("How the data serves the intended purpose of your system.")
 }
 
+/// The sentence that qualifies a figure which leaves out the uncounted submissions; `None` if it leaves out all of them.
+fn counted_scope(&Dataset { submissions, uncounted, .. }: &Dataset) -> Option<String> {
+    match submissions.saturating_sub(uncounted) {
+        _ if uncounted == 0 => Some(String::new()),
+        0 => None,
+        counted => Some(format!(" This covers only {counted} of the {submissions} submissions.")),
+    }
+}
+
 fn size(dataset: &Dataset) -> Item {
     let Dataset { submissions, files, bytes, uncounted, removed_before_use, .. } = dataset;
-    let mut item = Item::new("size", "Number of data points", Some(3), Some("1.3"))
-        .fact(
-            SERVICE,
-            format!("Submissions, each a task request with a deliverable: {submissions}."),
-        )
-        .fact(SERVICE, format!("Files: {files}. Bytes: {bytes}."));
+    let mut item = Item::new("size", "Number of data points", Some(3), Some("1.3")).fact(
+        SERVICE,
+        format!("Submissions, each a task request with a deliverable: {submissions}."),
+    );
+    if let Some(scope) = counted_scope(dataset) {
+        item = item.fact(SERVICE, format!("Files: {files}. Bytes: {bytes}.{scope}"));
+    }
     if *uncounted > 0 {
         let text = format!(
             "Submissions whose files, dates and answers are unknown, because they were amended, erased or unreadable: {uncounted}."
         );
-        item = item.fact(SERVICE, text);
+        item = item
+            .fact(SERVICE, text)
+            .ask("The number of files and bytes that you used, which the dataset card of your copy gives.");
     }
     if *removed_before_use > 0 {
         let text = format!(
@@ -214,11 +226,11 @@ fn types(dataset: &Dataset) -> Item {
 }
 
 fn collection(dataset: &Dataset) -> Item {
-    let text = dataset.collected.map_or_else(
+    let text = dataset.collected.zip(counted_scope(dataset)).map_or_else(
         || "When the work was submitted is unknown.".to_owned(),
-        |(first, last)| {
+        |((first, last), scope)| {
             format!(
-                "The work was submitted no earlier than {} and no later than {}.",
+                "The work was submitted no earlier than {} and no later than {}.{scope}",
                 day(first),
                 day(last)
             )

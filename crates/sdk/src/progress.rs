@@ -244,8 +244,8 @@ impl fmt::Display for Warning {
             ),
             Self::TrainedModels(models) => write!(
                 f,
-                "you declare that nothing was derived from these files, but reported training {} on them; \
-                 declare a model that remains as 'WHAT: WHY', or say gone",
+                "you declare that nothing was derived from these files, but reported training {} on the release that had them; \
+                 if a model used them and remains, declare it as 'WHAT: WHY'; if it was deleted, say gone",
                 models.join(", ")
             ),
             Self::InRepository(path) => write!(

@@ -9,8 +9,9 @@ use uuid::Uuid;
 
 const SUSPENDED: &str = "not-cleared";
 
+/// Whether it tells the recipient to delete a member, now or after another export.
 fn is_recall(finding: &ReleaseFinding) -> bool {
-    finding.disposition() == Some(Disposition::Recalled)
+    finding.disposition() == Some(Disposition::Recalled) || finding.code == "cleared-anew"
 }
 
 /// Turns a recall into a suspension if the service lists its member as `suspended`. Returns the code that it had.
@@ -18,7 +19,7 @@ pub fn correct(finding: &mut ReleaseFinding, suspended: &HashSet<Uuid>) -> Optio
     let id = finding.submission.as_ref()?.parse().ok()?;
     (is_recall(finding) && suspended.contains(&id)).then(|| {
         finding.reason = format!(
-            "{id} is suspended: {}. The log shows a recall, but the service reports that this version must not be deleted",
+            "{id} is suspended: {}. The log shows a recall or a later clearance, but the service reports that this version must not be deleted",
             Disposition::Suspended.instruction()
         );
         std::mem::replace(&mut finding.code, SUSPENDED)

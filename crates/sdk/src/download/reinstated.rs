@@ -18,6 +18,8 @@ use attestry_proof::{
 use attestry_verify::release::{STATEMENTS, SUBMISSIONS, read_whole, taken_along_at};
 use uuid::Uuid;
 
+use crate::directory::Writer;
+
 /// File name suffix of a status statement.
 const STATUS_SUFFIX: &str = "-status.cose";
 
@@ -50,7 +52,6 @@ pub(super) fn remove_ended_statuses(
 ) -> io::Result<BTreeSet<Uuid>> {
     let (size, mut absent) = (taken_along_at(directory), BTreeSet::new());
     let purpose = purpose_of(directory, brought)?;
-    let newest = newest_statuses(directory, brought)?;
     for entry in fs::read_dir(directory.join(STATEMENTS))? {
         let entry = entry?;
         let name = entry.file_name().to_string_lossy().into_owned();
@@ -60,13 +61,8 @@ pub(super) fn remove_ended_statuses(
             continue;
         }
         let word = read_whole(&entry.path(), MAX_STATEMENT_BYTES).unwrap_or_default();
-        let Some((submission, is_cleared)) = temporary_status(&word, purpose) else { continue };
-        if is_cleared {
-            // The documents permit only what all of a member's statuses permit.
-            if newest.get(&submission).copied() > index {
-                fs::remove_file(entry.path())?;
-            }
-        } else if directory.join(SUBMISSIONS).join(submission.to_string()).exists() {
+        let Some(submission) = temporary_status_subject(&word, purpose) else { continue };
+        if directory.join(SUBMISSIONS).join(submission.to_string()).exists() {
             fs::remove_file(entry.path())?;
         } else {
             absent.insert(submission);
@@ -79,17 +75,31 @@ fn status_index(name: &str) -> Option<u64> {
     name.strip_suffix(STATUS_SUFFIX)?.parse().ok()
 }
 
-/// The position of each member's newest downloaded status.
-fn newest_statuses(directory: &Path, brought: &HashSet<String>) -> io::Result<HashMap<Uuid, u64>> {
-    let mut newest = HashMap::new();
-    for (name, index) in brought.iter().filter_map(|name| Some((name, status_index(name)?))) {
-        let bytes = read_whole(&directory.join(STATEMENTS).join(name), MAX_STATEMENT_BYTES)?;
-        if let Some(Payload::Status(said)) = payload(&bytes) {
-            let known = newest.entry(said.body().subject.0).or_insert(index);
-            *known = index.max(*known);
+/// Saves the newest statuses of cleared members on disk in place of their earlier ones, since the documents permit only what
+/// all of a member's statuses permit. Ended statuses must be removed first: `purge` takes a member that has both for superseded.
+pub(super) fn replace_statuses(writer: &Writer, statuses: &[(String, Vec<u8>)]) -> io::Result<()> {
+    let (directory, mut newest) = (writer.directory(), HashMap::new());
+    for (name, bytes) in statuses {
+        if let Some(submission) = temporary_status_subject(bytes, None)
+            && directory.join(SUBMISSIONS).join(submission.to_string()).exists()
+        {
+            super::evidence::write_statement(writer, name, bytes)?;
+            newest.insert(submission, status_index(name));
         }
     }
-    Ok(newest)
+    if newest.is_empty() {
+        return Ok(());
+    }
+    for entry in fs::read_dir(directory.join(STATEMENTS))? {
+        let entry = entry?;
+        let Some(index) = status_index(&entry.file_name().to_string_lossy()) else { continue };
+        let bytes = read_whole(&entry.path(), MAX_STATEMENT_BYTES).unwrap_or_default();
+        let replacement = temporary_status_subject(&bytes, None).and_then(|id| *newest.get(&id)?);
+        if replacement > Some(index) {
+            fs::remove_file(entry.path())?;
+        }
+    }
+    Ok(())
 }
 
 /// The purpose in the downloaded release statement.
@@ -107,11 +117,11 @@ fn payload(statement: &[u8]) -> Option<Payload> {
     crate::directory::identity::parse_public(statement).map(|(_, payload)| payload)
 }
 
-/// The subject of a status that is not final, and whether it clears that for `purpose`. As in a fresh download, the service is trusted that
-/// such statuses have ended; `--status` checks this against the log.
-fn temporary_status(word: &[u8], purpose: Option<Purpose>) -> Option<(Uuid, bool)> {
+/// The subject of a status, unless that is final or clears it for `purpose`. As in a fresh download, the service is trusted that other statuses
+/// have ended; `--status` checks this against the log.
+fn temporary_status_subject(word: &[u8], purpose: Option<Purpose>) -> Option<Uuid> {
     let Payload::Status(said) = payload(word)? else { return None };
     let said = said.body();
     let is_cleared = purpose.is_some_and(|purpose| said.purposes.contains(&purpose));
-    (!said.status.is_final()).then_some((said.subject.0, is_cleared))
+    (!said.status.is_final() && !is_cleared).then_some(said.subject.0)
 }

@@ -45,7 +45,7 @@ const LIST_BYTES_MAX: u64 = (MAX_MEMBERS * LINE_BYTES) as u64;
 const ATTESTATIONS_MAX: usize = 8 * MAX_STATEMENT_BYTES;
 /// Most statements that come before the release's own: the genesis and the successions.
 const INTRODUCTIONS_MAX: usize = 1000;
-/// The archive's folder with newer attestations of members on disk, and the temporary file that collects them.
+/// The archive's folder with newer statuses and attestations of members on disk, and the temporary file that collects the attestations.
 const RESTATED: &str = "restated";
 /// Bytes copied at once.
 pub(super) const CHUNK_BYTES: usize = 256 << 10;
@@ -138,7 +138,7 @@ impl Unpacker {
     }
 
     fn unpack_entries(&mut self, archive: impl Read) -> io::Result<BTreeSet<Uuid>> {
-        let (mut brought, mut has_checkpoint) = (HashSet::new(), false);
+        let (mut brought, mut restated, mut has_checkpoint) = (HashSet::new(), Vec::new(), false);
         let mut archive = tar::Archive::new(archive);
         for entry in archive.entries()? {
             let mut entry = entry?;
@@ -167,6 +167,9 @@ impl Unpacker {
                     }
                     self.recalled = reinstated::finally_recalled(&self.directory)?;
                     has_checkpoint = true;
+                }
+                Some((RESTATED, name)) if is_statement(name) => {
+                    restated.push((name.to_owned(), read(&mut entry, MAX_STATEMENT_BYTES)?));
                 }
                 Some((RESTATED, _)) => {
                     let (path, mut options) = (self.writer.temporary(RESTATED), OpenOptions::new());
@@ -199,6 +202,7 @@ impl Unpacker {
         }
         self.unsynced.sync(&self.directory)?;
         let mut absent = reinstated::remove_ended_statuses(&self.directory, &brought)?;
+        reinstated::replace_statuses(&self.writer, &restated)?;
         absent.retain(|id| !self.recalled.contains(id));
         Ok(absent)
     }

@@ -3,7 +3,7 @@
 //! First `statements/` and `checkpoint`, for plain tools with `members.jsonl` before them; then for each
 //! member in ascending order `openings/<id>` (a line of `openings.jsonl`), `attestations/<id>` (signed
 //! envelopes with their facts, one after the other) and its files.
-//! On request, a member that the client has, and that was amended since the release, gets `restated/<id>`: its newest attestations.
+//! On request, a member that the client has, and that was amended since the release, gets its newest status and attestations in `restated/`.
 //! Members that may not be handed over any more have the published words about them instead. A damaged one is left out.
 
 use std::{
@@ -281,7 +281,9 @@ impl ReleasesService {
             return archive.add_statements(archive.wait(status)?);
         }
         // Always the newest status, because the copy may have an earlier one with fewer purposes.
-        archive.add_statements(archive.wait(self.clearing_status(download, record))?)?;
+        for status in archive.wait(self.clearing_status(download, record))? {
+            archive.add(&format!("restated/{}", status.name), &status.bytes)?;
+        }
         let (snapshot, judged_at) = (&download.snapshot, download.release.said.judged_at);
         if !record.last_attested.is_some_and(|it| (judged_at..snapshot.head.size.0).contains(&it.0))
         {

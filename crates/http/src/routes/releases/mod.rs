@@ -238,7 +238,7 @@ pub(super) struct After {
     #[serde(default, deserialize_with = "submission_ids")]
     #[param(value_type = Option<String>)]
     again: Vec<Uuid>,
-    /// Also send the newest attestations of members up to `after` that were amended since the release, as `restated/<id>`.
+    /// Also send the newest status and attestations of members up to `after` that were amended since the release, in `restated/`.
     #[serde(default)]
     restated: bool,
 }
