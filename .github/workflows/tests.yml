@@ -1,9 +1,12 @@
-# Runs the tests on every pull request. Started by hand, it can run a group of `tests/run --deep` instead.
+# Runs the tests on every pull request, and each group of `tests/run --deep` weekly, in a job of its own.
+# Started by hand, it runs one group, or the default tests.
 # UNTESTED: this file passes actionlint, but has never run on GitHub.
 name: Tests
 
 on:
   pull_request:
+  schedule:
+    - cron: "17 3 * * 6"
   workflow_dispatch:
     inputs:
       group:
@@ -14,13 +17,40 @@ permissions:
   contents: read
 
 concurrency:
-  group: tests-${{ github.ref }}-${{ inputs.group }}
+  group: tests-${{ github.event_name }}-${{ github.ref }}-${{ inputs.group }}
   cancel-in-progress: true
 
 jobs:
-  tests:
+  groups:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: List the groups to run
+        id: list
+        working-directory: tests
+        env:
+          GROUP: ${{ inputs.group }}
+        run: |
+          python3 -B - >>"$GITHUB_OUTPUT" <<'PYTHON'
+          import json, os
+          from runner.deep import GROUPS
+          is_weekly = os.environ["GITHUB_EVENT_NAME"] == "schedule"
+          print("names=" + json.dumps(list(GROUPS) if is_weekly else [os.environ["GROUP"] or "default"]))
+          PYTHON
+
+  tests:
+    needs: groups
+    strategy:
+      fail-fast: false
+      matrix:
+        group: ${{ fromJSON(needs.groups.outputs.names) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ matrix.group == 'default' && 90 || 360 }}
     # The tests are developed on Debian, and as root they install the packages that they need.
     container:
       image: rust:1.95-bookworm
@@ -30,6 +60,14 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # Some groups build the released commits.
+          fetch-depth: 0
+      - if: matrix.group != 'default'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
       - uses: actions/setup-node@v5
         with:
           node-version: 20
@@ -39,10 +77,10 @@ jobs:
           git config --global --add safe.directory "$PWD"
       - name: Run the tests
         env:
-          GROUP: ${{ inputs.group }}
+          GROUP: ${{ matrix.group != 'default' && matrix.group || '' }}
         run: bash .ci/run ${GROUP:+--deep "$GROUP"}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-logs
+          name: test-logs-${{ matrix.group }}
           path: target/test-logs

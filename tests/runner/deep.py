@@ -152,21 +152,22 @@ def _second_reader(checks: Checks) -> list[Step]:
 
 def _audit(context: Context) -> None:
     deny = (tools.cargo_tool(context, "cargo-deny", CARGO_DENY_VERSION), "--log-level", "error")
-    for manifest in ("Cargo.toml", NAMES_MANIFEST):
+    manifests = ("Cargo.toml", NAMES_MANIFEST)
+    for manifest in manifests:
         context.run(*deny, "--manifest-path", manifest, "check", "bans", "licenses", "sources")
-    # Downloading the advisory database needs GitHub, so only an existing copy is read.
-    database = Path(os.environ.get("CARGO_HOME", Path.home() / ".cargo")) / "advisory-dbs"
-    if any(database.glob("*")):
-        context.run(*deny, "--offline", "check", "advisories")
-    else:
-        print(f"advisories: NOT CHECKED (no copy of the database in {database})", flush=True)
     context.run(tools.cargo_tool(context, "cargo-machete", CARGO_MACHETE_VERSION), "--with-metadata", ".")
+    # Fetching needs GitHub, so an existing copy of the database is used as it is.
+    database = Path(os.environ.get("CARGO_HOME", Path.home() / ".cargo")) / "advisory-dbs"
+    if not any(database.glob("*/crates")):
+        context.download(*deny, "fetch", "db")
+    for manifest in manifests:
+        context.run(*deny, "--manifest-path", manifest, "--offline", "check", "advisories")
 
 
 def _dependencies(checks: Checks) -> list[Step]:
     everything = ("cargo", "clippy", "--locked", "--quiet", "--workspace", "--all-targets", "--", "-D", "warnings")
     return [
-        Step("licenses, sources and unused dependencies", _audit, [checks.compiler]),
+        Step("licenses, sources, unused dependencies and advisories", _audit, [checks.compiler]),
         command("lints of all targets, with benchmarks", *everything, after=checks.setup),
     ]
 
