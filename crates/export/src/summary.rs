@@ -196,9 +196,7 @@ fn size(dataset: &Dataset) -> Item {
         let text = format!(
             "Submissions whose files, dates and answers are unknown, because they were amended, erased or unreadable: {uncounted}."
         );
-        item = item
-            .fact(SERVICE, text)
-            .ask("The number of files and bytes that you used, which the dataset card of your copy gives.");
+        item = item.fact(SERVICE, text).ask("The number of files and bytes that you used.");
     }
     if *removed_before_use > 0 {
         let text = format!(
