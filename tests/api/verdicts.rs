@@ -376,6 +376,16 @@ async fn an_existing_copy_follows_amendments_and_withdrawals() {
     work.attest(server, owner).await;
     office.accept(&work, owner).await;
     server.settle().await;
+    // Until an export, a purge keeps the files out of use, but neither deletes them nor calls them suspended.
+    for _ in 0..2 {
+        lab.run("purge release").exits(DONE).prints("cleared again");
+        let verdict = lab.offline("verify release").exits(REFUSED).prints("cleared-anew").stdout;
+        assert!(!verdict.contains("is suspended"), "{verdict}");
+        assert!(lab.read("release/tasks.jsonl").is_empty());
+        assert!(lab.path(&format!("release/submissions/{}", work.id)).is_dir());
+        let card = String::from_utf8(lab.read("release/README.md")).unwrap();
+        assert!(card.contains(&format!("| {} | cleared |", work.id)), "{card}");
+    }
     assert_eq!([exported(), exported()], [0; 2].map(|_| json!(["training", "evaluation"])));
 
     // Corrected facts, and a purpose that is granted again, give the same documents as a new download.

@@ -228,7 +228,7 @@ impl Card {
         if !self.unavailable.is_empty() {
             page.push_str(
                 "\n## Suspended or recalled\n\nThese submissions must not be used, and are not in \
-                 `tasks.jsonl`. One whose last status is `cleared` is cleared for other purposes or other files.\n\n| submission | last status |\n| --- | --- |\n",
+                 `tasks.jsonl`. One whose last status is `cleared` is cleared for other purposes or other files, or was cleared again after your last export.\n\n| submission | last status |\n| --- | --- |\n",
             );
         }
         for (submission, status) in &self.unavailable {

@@ -22,10 +22,17 @@ use crate::directory::Writer;
 
 /// File name suffix of a status statement.
 const STATUS_SUFFIX: &str = "-status.cose";
+/// See [`later_status_file_name`].
+const LATER: &str = "-later";
 
 /// File name of the status statement at a log index.
 pub fn status_file_name(index: LeafIndex) -> String {
     format!("{:08}{STATUS_SUFFIX}", index.0)
+}
+
+/// File name of a clearing status that no download brought. Under its usual name, it would mark the member as superseded.
+pub(crate) fn later_status_file_name(index: LeafIndex) -> String {
+    format!("{:08}{LATER}{STATUS_SUFFIX}", index.0)
 }
 
 /// The members that a status in the directory shows as withdrawn or erased, which is final.
@@ -92,10 +99,11 @@ pub(super) fn replace_statuses(writer: &Writer, statuses: &[(String, Vec<u8>)]) 
     }
     for entry in fs::read_dir(directory.join(STATEMENTS))? {
         let entry = entry?;
-        let Some(index) = status_index(&entry.file_name().to_string_lossy()) else { continue };
+        let name = entry.file_name().to_string_lossy().into_owned();
+        let Some(index) = status_index(&name.replace(LATER, "")) else { continue };
         let bytes = read_whole(&entry.path(), MAX_STATEMENT_BYTES).unwrap_or_default();
         let replacement = temporary_status_subject(&bytes, None).and_then(|id| *newest.get(&id)?);
-        if replacement > Some(index) {
+        if replacement > Some(index) || replacement == Some(index) && name.contains(LATER) {
             fs::remove_file(entry.path())?;
         }
     }

@@ -44,7 +44,7 @@ use crate::{
     download::{
         evidence::write_statement,
         publish,
-        reinstated::status_file_name,
+        reinstated::{later_status_file_name, status_file_name},
         resume::{PARTIAL_OPENINGS, partial_openings},
     },
     signing::{Logged, SigningOptions},
@@ -168,18 +168,21 @@ async fn delete_and_confirm(
     let still_requested = plan.apply_cases(client, folder.release().0).await?;
     plan.apply_holds(client, folder.release().0, &staging).await?;
     plan.require_none_staged(&staging)?;
-    let replaced = plan.replaced(client, &folder, &known).await?;
+    let [replaced, mut later] = plan.replaced(client, &folder, &known).await?;
     let mut affected =
         [&plan.recalled[..], &plan.suspended, &plan.held, &plan.restated, &replaced].concat();
     // The documents follow the statements in the directory, which cannot show a lost status of a member that stays.
     let is_overstated = known
         .lost_statuses()
         .any(|(id, _)| folder.has(id) && !plan.recalled.iter().any(|it| it.submission == id));
-    let has_changes = is_lost || is_overstated || !affected.is_empty() || staging.exists();
+    let has_changes =
+        is_lost || is_overstated || !affected.is_empty() || !later.is_empty() || staging.exists();
     affected.retain(|it| !folder.is_overridden(&known, it.submission));
     // The rest of the release would not verify with a status that this version cannot read.
     affected.retain(|it| !is_lost && !known.unread().contains(&it.status_entry.0));
+    later.retain(|it| !is_lost && !known.unread().contains(&it.status_entry.0));
     let statuses = missing_statuses(client, &folder, &affected).await?;
+    let later = missing_statuses(client, &folder, &later).await?;
     progress.check()?;
     let links = Vec::from_iter(plan.recalled.iter().filter_map(|it| folder.link_of(it.submission)));
     plan.recalled.retain(|it| folder.link_of(it.submission).is_none());
@@ -197,7 +200,8 @@ async fn delete_and_confirm(
     let (mut removed, mut staged) = (Vec::new(), Vec::new());
     if has_changes {
         writer.begin().map_err(unusable)?;
-        save_statuses(&writer, &statuses).map_err(unusable)?;
+        save_statuses(&writer, &statuses, status_file_name).map_err(unusable)?;
+        save_statuses(&writer, &later, later_status_file_name).map_err(unusable)?;
         removed = stage_recalled(&writer, &folder, &staging, lists, &deleted, progress)?;
         staged = staging.files();
         if let Err(error) = strays::separate(&writer, &staging, &staged) {
@@ -386,11 +390,15 @@ async fn missing_statuses(
     }
 }
 
-fn save_statuses(writer: &Writer, statuses: &[(Affected, Vec<u8>)]) -> io::Result<()> {
+fn save_statuses(
+    writer: &Writer,
+    statuses: &[(Affected, Vec<u8>)],
+    name: fn(attestry_proof::size::LeafIndex) -> String,
+) -> io::Result<()> {
     create_private_directory(&writer.directory().join(STATEMENTS))?;
-    statuses.iter().try_for_each(|(it, bytes)| {
-        write_statement(writer, &status_file_name(it.status_entry), bytes)
-    })
+    statuses
+        .iter()
+        .try_for_each(|(it, bytes)| write_statement(writer, &name(it.status_entry), bytes))
 }
 
 /// Moves recalled members to staging, and takes them out of the lists. Returns those that are now staged, including

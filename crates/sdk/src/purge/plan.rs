@@ -77,25 +77,32 @@ impl PurgePlan {
 
     /// The members that are cleared again, but with other files according to the service, or for fewer purposes. They leave
     /// the list of tasks until an export shows what they are.
+    ///
+    /// Also returns the newest status of each member that the directory would otherwise show as still suspended.
     pub(super) async fn replaced(
         &self,
         client: &Client,
         folder: &ReleaseFolder,
         known: &Follower,
-    ) -> Result<Vec<Affected>, Failure> {
+    ) -> Result<[Vec<Affected>; 2], Failure> {
         let (program, version) = folder.name();
         if self.cleared_again.is_empty() {
-            return Ok(Vec::new());
+            return Ok(Default::default());
         }
         let mut unusable = BTreeSet::from_iter(client.superseded_members(program, version).await?);
         unusable.extend(folder.overstated(known));
-        unusable.extend(client.suspended_members(program, version).await?);
-        Ok(self
-            .cleared_again
-            .iter()
-            .copied()
-            .filter(|it| unusable.contains(&it.submission))
-            .collect())
+        let suspended = BTreeSet::from_iter(client.suspended_members(program, version).await?);
+        let (mut replaced, mut later) = (Vec::new(), Vec::new());
+        for &Affected { submission, status_entry } in &self.cleared_again {
+            let is_suspended = suspended.contains(&submission);
+            let is_replaced = is_suspended || unusable.contains(&submission);
+            replaced.extend(is_replaced.then_some(Affected { submission, status_entry }));
+            if !is_suspended && (is_replaced || folder.status_path(status_entry).exists()) {
+                let newest = known.words().get(&submission).map(|it| LeafIndex(it.index));
+                later.extend(newest.map(|status_entry| Affected { submission, status_entry }));
+            }
+        }
+        Ok([replaced, later])
     }
 
     /// A case may await the deletion of members since cleared with other files. Absent ones count as recalled. Returns

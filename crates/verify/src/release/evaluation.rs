@@ -248,7 +248,7 @@ impl EvaluationSet {
         let entries = fs::read_dir(&folder).into_iter().flatten().flatten();
         let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
         let mut names: Vec<String> = names.filter(|name| name.ends_with("-status.cose")).collect();
-        names.sort_unstable_by(|a, b| (a.len(), a).cmp(&(b.len(), b)));
+        names.sort_unstable_by(|a, b| (a.find('-'), a).cmp(&(b.find('-'), b)));
         let mut set = Self { directory: directory.to_owned(), ..Self::default() };
         for name in names {
             if let Ok(bytes) = lines::read_up_to(&folder.join(name), MAX_STATEMENT_BYTES) {
