@@ -169,12 +169,29 @@ fn a_confined_program_reaches_only_what_it_is_given() {
     for script in [
         "cat log.key".to_owned(),
         "echo >copy".to_owned(),
+        r#"/usr/bin/perl -e 'truncate("log.key", 6) or exit 1'"#.to_owned(),
+        format!("kill -0 {}", std::process::id()),
+        format!("/usr/bin/prlimit --pid {} --core", std::process::id()),
         format!("exec 3<>/dev/tcp/127.0.0.1/{}", listener.local_addr().unwrap().port()),
         format!("cat /proc/{}/environ", std::process::id()),
         r#"/usr/bin/perl -MSocket -e 'socket(S, AF_UNIX, SOCK_STREAM, 0); connect(S, pack_sockaddr_un("db")) or exit 1'"#.to_owned(),
     ] {
         assert_eq!([false, true].map(|is_confined| succeeds(&script, is_confined)), [true, false], "{script}");
     }
+}
+
+/// Limits apply to a whole process, so this test starts itself again.
+#[test]
+fn the_pdf_renderer_gets_landlock_and_seccomp() {
+    if std::env::var_os("TEST_RENDERER").is_some() {
+        let confinement = attestry_connectors::raster::confine_and_report().unwrap();
+        std::process::exit(
+            10 + i32::from(confinement.landlock) + 2 * i32::from(confinement.seccomp),
+        );
+    }
+    let mut again = Command::new(std::env::current_exe().unwrap());
+    again.arg("the_pdf_renderer_gets_landlock_and_seccomp").env("TEST_RENDERER", "yes");
+    assert_eq!(again.output().unwrap().status.code(), Some(13));
 }
 
 #[test]

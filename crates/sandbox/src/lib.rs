@@ -9,6 +9,8 @@
 #[cfg(target_os = "linux")]
 mod files;
 #[cfg(target_os = "linux")]
+mod probe;
+#[cfg(target_os = "linux")]
 mod system_calls;
 
 use std::{
@@ -40,10 +42,32 @@ pub struct Access {
 /// Leaves this thread, and those that it starts, nothing but memory, threads and the files that are already open.
 #[must_use]
 pub fn confine_self() -> Confinement {
+    confine_self_with(|| ()).0
+}
+
+/// As [`confine_self`], and calls `limit` between its two steps: Landlock needs to open a file, and seccomp ends the
+/// setting of limits.
+#[must_use]
+pub fn confine_self_with<T>(limit: impl FnOnce() -> T) -> (Confinement, T) {
     #[cfg(target_os = "linux")]
-    return Confinement { landlock: files::allow_none(), seccomp: system_calls::allow_computing() };
+    {
+        let (landlock, limited) = (files::allow_none(), limit());
+        (Confinement { landlock, seccomp: system_calls::allow_computing() }, limited)
+    }
     #[cfg(not(target_os = "linux"))]
-    Confinement::default()
+    (Confinement::default(), limit())
+}
+
+/// Confines two threads as a worker and as another program, and has them try what they must not do to scratch files.
+/// Returns what they could still do, in words.
+///
+/// # Errors
+/// The files or the threads cannot be created, or this system has no confinement.
+pub fn probe() -> io::Result<Vec<&'static str>> {
+    #[cfg(target_os = "linux")]
+    return probe::gaps();
+    #[cfg(not(target_os = "linux"))]
+    Err(io::ErrorKind::Unsupported.into())
 }
 
 /// Starts a program that has no network, cannot inspect other processes, and reaches only these files.

@@ -13,7 +13,7 @@ mod pool;
 mod process;
 mod wire;
 
-pub use attestry_sandbox::Confinement;
+pub use attestry_sandbox::{Confinement, probe as probe_confinement};
 
 pub use self::{
     child::{COMMAND, serve_on_stdio},

@@ -33,15 +33,27 @@ const LIMITS: [(Resource, u64); 5] = [
 /// What the system reports.
 #[cfg(unix)]
 pub fn confine() -> std::io::Result<()> {
-    for (resource, most) in LIMITS {
-        let most = getrlimit(resource).maximum.map_or(most, |maximum| maximum.min(most));
-        setrlimit(resource, Rlimit { current: Some(most), maximum: Some(most) })?;
-    }
-    // A system that collects such copies by itself does not ask for the limit.
+    confine_and_report().map(drop)
+}
+
+/// The same, and returns what the kernel enforces.
+///
+/// # Errors
+/// What the system reports.
+#[cfg(unix)]
+#[doc(hidden)]
+pub fn confine_and_report() -> std::io::Result<attestry_sandbox::Confinement> {
+    // A system that collects core dumps by itself ignores their limit.
     #[cfg(target_os = "linux")]
     rustix::process::set_dumpable_behavior(rustix::process::DumpableBehavior::NotDumpable)?;
-    let _reported_by_the_workers = attestry_sandbox::confine_self();
-    Ok(())
+    let (confinement, limited) = attestry_sandbox::confine_self_with(|| {
+        LIMITS.into_iter().try_for_each(|(resource, most)| {
+            let most = getrlimit(resource).maximum.map_or(most, |maximum| maximum.min(most));
+            setrlimit(resource, Rlimit { current: Some(most), maximum: Some(most) })
+        })
+    });
+    limited?;
+    Ok(confinement)
 }
 
 /// A process that cannot be confined draws nothing.

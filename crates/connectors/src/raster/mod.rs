@@ -21,6 +21,9 @@ use tokio::{
     time::timeout,
 };
 
+#[cfg(unix)]
+#[doc(hidden)]
+pub use draw::confine_and_report;
 pub use draw::{answer, confine};
 pub use office::{OfficeError, OfficeProgram};
 
