@@ -12,11 +12,7 @@ use crate::cli::{
 /// The scene's service, started again so that its disk is full while the file `full` exists.
 fn on_a_small_disk() -> Scene {
     Scene::new().restarted_as(|directory, arguments| {
-        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cli/full_disk.c");
-        let library = directory.join("full_disk.so");
-        let mut compiler = Command::new("cc");
-        let compiled = compiler.args(["-shared", "-fPIC", "-o"]).arg(&library).arg(source).output();
-        assert!(compiled.as_ref().unwrap().status.success(), "{compiled:?}");
+        let library = crate::cli::support::preloadable("full_disk", directory);
         let mut command = program(arguments);
         command.env("LD_PRELOAD", library).env("DISK_FULL_WHILE", directory.join("full"));
         command

@@ -264,3 +264,13 @@ pub fn names(directory: &Path) -> Vec<String> {
     names.sort();
     names
 }
+
+/// Compiles `tests/cli/NAME.c` into a library for `LD_PRELOAD`.
+pub fn preloadable(name: &str, folder: &Path) -> std::path::PathBuf {
+    let source = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/cli/{name}.c"));
+    let library = folder.join(format!("{name}.so"));
+    let compiled =
+        Command::new("cc").args(["-shared", "-fPIC", "-o"]).args([&library, &source]).output();
+    assert!(compiled.as_ref().unwrap().status.success(), "{compiled:?}");
+    library
+}

@@ -19,12 +19,7 @@ fn sync(scene: &Scene, member: &str, state: &str) -> Run {
 
 /// What moves the clock of a program that is started with it.
 pub fn moved_clock(scene: &Scene) -> String {
-    let (source, made) = (Path::new(env!("CARGO_MANIFEST_DIR")), scene.at("clock.so"));
-    let source = source.join("tests/cli/clock.c");
-    let compiled = Command::new("cc").args(["-shared", "-fPIC", "-o", &made]).arg(source).output();
-    let compiled = compiled.unwrap();
-    assert!(compiled.status.success(), "{compiled:?}");
-    made
+    crate::cli::support::preloadable("clock", &scene.path("")).to_string_lossy().into_owned()
 }
 
 /// Follows the log until it has published such a word; answers with what was new then.

@@ -213,3 +213,26 @@ fn a_read_only_copy_is_verified_and_purged_of_nothing() {
         assert_eq!(finish(mounted).exits(DONE).stderr, "");
     }
 }
+
+#[test]
+fn export_sync_and_purge_work_where_locks_are_mandatory() {
+    let released = Released::new();
+    let (scene, id) = (&released.scene, &released.ids[0]);
+    released.create("1.0");
+    let library = crate::cli::support::preloadable("smb", &scene.path(""));
+    let (url, key, directory) = (scene.url(), scene.key("lab"), scene.at("release"));
+    let run = |words: &[&str]| {
+        let mut command =
+            program(&[&["--json"], words, &["--server", &url, "--key", &key]].concat());
+        command.env("LD_PRELOAD", &library);
+        finish(command).exits(DONE).json()
+    };
+    let export = || run(&["release", "export", "pilot", "1.0", &directory]);
+    thread::scope(|scope| [0; 2].map(|_| scope.spawn(export)).map(|it| it.join().unwrap()));
+    released.withdraw(id);
+    let state = scene.at("log.state");
+    crate::cli::sync::published(scene, &state, "withdrawn");
+    run(&["sync", "--state", &state]);
+    assert_eq!(run(&["purge", &directory])["removed"], json!([id]));
+    assert!(!scene.path("release").join(LOCK).exists());
+}

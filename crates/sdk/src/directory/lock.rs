@@ -39,8 +39,19 @@ impl Record {
         let is_locked = cfg!(unix) && file.lock().is_ok();
         let locked_on = kernel_id().filter(|_| is_locked);
         let mut record = Self { file, holder: Holder { locked_on, ..holder.clone() } };
-        record.write().inspect_err(|_| drop(fs::remove_file(path)))?;
+        record.publish(path, is_locked).inspect_err(|_| drop(fs::remove_file(path)))?;
         Ok(Some(record))
+    }
+
+    /// Writes the file for the first time. Where a lock keeps others from reading it, as on SMB, only the heartbeat is used.
+    fn publish(&mut self, path: &Path, is_locked: bool) -> io::Result<()> {
+        self.write()?;
+        if is_locked && read_holder(path).as_ref() != Some(&self.holder) {
+            self.file.unlock()?;
+            self.holder.locked_on = None;
+            self.write()?;
+        }
+        Ok(())
     }
 
     fn write(&mut self) -> io::Result<()> {
@@ -267,7 +278,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_writer_without_flock_is_alive_until_its_heartbeat_stops() {
+    async fn a_writer_without_a_local_flock_is_alive_until_its_heartbeat_stops() {
         let directory = tempfile::tempdir().unwrap();
         for locked_on in [None, Some("another machine".to_owned())] {
             plant(
@@ -281,7 +292,11 @@ mod tests {
             );
             assert!(acquire(directory.path()).now_or_never().is_none());
         }
-        assert!(acquire(directory.path()).await.follows_interruption());
+        // On NFSv3, the server keeps the lock of a machine that is lost.
+        let stale = File::open(directory.path().join(LOCK)).unwrap();
+        stale.lock().unwrap();
+        let taken = tokio::time::timeout(Duration::from_secs(120), acquire(directory.path()));
+        assert!(taken.await.unwrap().follows_interruption());
     }
 
     #[test]

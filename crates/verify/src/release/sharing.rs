@@ -1,11 +1,11 @@
 //! How the readers of a release directory get along with its one writer.
 //!
 //! A writer keeps a lock file in the directory, and rewrites it every second. Where `flock` works, it also locks that
-//! file, which tells a stalled writer from a dead one. Readers write nothing, so they work on read-only copies and cannot
+//! file, which tells a stalled writer from a dead one on the same machine. Readers write nothing, so they work on read-only copies and cannot
 //! delay a takedown: they wait for a writer, and read again if they find damage after the directory has changed.
 
 use std::fs::{self, File, TryLockError};
-use std::io::{self, Read as _};
+use std::io::{self, Read as _, Seek as _};
 use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime};
@@ -28,7 +28,7 @@ pub const STAGING: &str = ".purge";
 pub const LOCK_BYTES: usize = 1024;
 /// The time between two looks at the lock file.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// A writer that holds no `flock` is dead once its lock file has not changed for this long.
+/// A writer that holds no `flock` on this machine is dead once its lock file has not changed for this long.
 const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(10);
 /// A reader skips that wait for a lock file of this age, such as one in a snapshot of the disk.
 const OBVIOUSLY_STALE: Duration = Duration::from_secs(600);
@@ -103,9 +103,10 @@ fn open_lock(path: &Path) -> Option<io::Result<File>> {
     }
 }
 
-fn read_lock(file: &File) -> Vec<u8> {
+fn read_lock(mut file: &File) -> Vec<u8> {
     let mut bytes = Vec::new();
-    let _parsed_as_unknown = file.take(LOCK_BYTES as u64).read_to_end(&mut bytes);
+    let _parsed_as_unknown =
+        file.rewind().and_then(|()| file.take(LOCK_BYTES as u64).read_to_end(&mut bytes));
     bytes
 }
 
@@ -129,9 +130,15 @@ impl LockWatch {
     pub fn poll(&mut self) -> LockState {
         let Some(file) = open_lock(&self.path) else { return LockState::Free };
         let file = file.ok();
-        // The probe comes before the read, because a writer updates the file before it unlocks it.
-        let probe = file.as_ref().filter(|_| cfg!(unix)).map(File::try_lock_shared);
-        let holder = Holder::parse(&file.as_ref().map(read_lock).unwrap_or_default());
+        let read = || Holder::parse(&file.as_ref().map(read_lock).unwrap_or_default());
+        // Another machine's lock can outlive it, as on NFSv3. On SMB, a probe would make the writer's writes fail.
+        let mut holder = read();
+        let is_local = cfg!(unix) && holder.locked_on == kernel_id();
+        let probe = file.as_ref().filter(|_| is_local).map(File::try_lock_shared);
+        if probe.is_some() {
+            // A writer updates the file before it unlocks it.
+            holder = read();
+        }
         let modified = fs::metadata(&self.path).and_then(|it| it.modified()).ok();
         let seen = Some((holder.clone(), modified));
         if seen != self.seen {
