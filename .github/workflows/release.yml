@@ -29,6 +29,11 @@ jobs:
             echo "Cargo.toml has version $version. Update it, or push the tag v$version." >&2
             exit 1
           fi
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
       - run: .ci/release-archive dist
       - uses: actions/upload-artifact@v4
         with:
@@ -38,8 +43,7 @@ jobs:
   clients:
     strategy:
       matrix:
-        # The older Ubuntu links an older C library, so its files run on more systems.
-        os: [ubuntu-22.04, ubuntu-22.04-arm, macos-15, windows-2025]
+        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, windows-2025]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 120
     defaults:
@@ -54,6 +58,12 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.12"
+      - if: runner.os == 'Linux'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
       - name: Install Rust and maturin
         run: |
           rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal

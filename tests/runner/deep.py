@@ -120,16 +120,17 @@ def _browsers(checks: Checks) -> list[Step]:
 
 
 def _archive(checks: Checks) -> list[Step]:
-    linters = tools.install("actionlint and ShellCheck", tools.RELEASE_LINTERS, [checks.programs])
-    # The tests' own build: this checks what is shipped, not how fast it is.
-    options = (TARGET / "test-archive", "--profile", "dev")
-    built = command("release archive", ".ci/release-archive", *options, after=checks.setup)
+    linters = tools.install("actionlint, ShellCheck and debootstrap", tools.RELEASE_TOOLS, [checks.programs])
+    # Unoptimized: this checks what is shipped, not how fast it is.
+    folder = TARGET / "test-archive"
+    built = command("release archive", ".ci/release-archive", folder, "--profile", "dev", after=checks.setup)
     return [
         linters,
         command("lints of the workflows", "actionlint", after=[linters]),
         command("lints of the release scripts", "shellcheck", *sorted((ROOT / ".ci").iterdir()), after=[linters]),
         built,
         checks.tests("the journey from the archive", "suite", ["--ignored", *NEED_ARCHIVE], after=[built]),
+        command("the demo in a minimal Debian system", "tests/bare-root", folder, after=[built, linters]),
     ]
 
 
@@ -208,7 +209,7 @@ GROUPS = {
     "clients": Group("the Python packages, generated clients, Schemathesis and dataset loaders", _clients),
     "browser-module": Group("builds the browser module, and repeats the journeys on it", _browser_module),
     "browsers": Group("the contractor's journey with the module in Firefox and WebKitGTK", _browsers, tools.BROWSERS),
-    "archive": Group("builds the release archive, installs it and submits work", _archive, tools.RELEASE_LINTERS),
+    "archive": Group("builds the release archive, installs it and submits work", _archive, tools.RELEASE_TOOLS),
     "name-model": Group("builds the name model's program, and downloads the models", _name_model),
     "second-reader": Group("the second reader against llama-server with a small model", _second_reader, [tools.LLAMA]),
     "dependencies": Group("cargo-deny, cargo-machete, and Clippy on the benchmarks", _dependencies),

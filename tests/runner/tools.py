@@ -82,7 +82,11 @@ BROWSERS = [
     Tool("WebKitWebDriver", "webkit2gtk-driver"),
     Tool("xvfb-run", "xvfb xauth"),
 ]
-RELEASE_LINTERS = [Tool("actionlint", "actionlint", is_conda=True), Tool("shellcheck", "shellcheck")]
+RELEASE_TOOLS = [
+    Tool("actionlint", "actionlint", is_conda=True),
+    Tool("shellcheck", "shellcheck"),
+    Tool("debootstrap", "debootstrap"),
+]
 SERVERS = [
     Tool("nginx", "nginx-light"),
     Tool("curl", "curl"),
@@ -93,7 +97,7 @@ SERVERS = [
 
 def extend_path() -> None:
     # Debian installs pgbouncer and nginx in /usr/sbin.
-    optional = (*SERVERS, *BROWSERS, *RELEASE_LINTERS, LLAMA)
+    optional = (*SERVERS, *BROWSERS, *RELEASE_TOOLS, LLAMA)
     folders = ["/usr/sbin", *(str(TOOLS / tool.name / "bin") for tool in optional if tool.is_conda)]
     os.environ["PATH"] = os.pathsep.join([os.environ["PATH"], *folders])
 
