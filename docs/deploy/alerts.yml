@@ -128,3 +128,9 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "E-mail from {{ $labels.instance }} keeps being deferred. Check the mail server."
+
+      - alert: AttestrySecurityEventsLost
+        expr: increase(attestry_security_events_lost_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Security events could not be written. Check their file and its disk."

@@ -12,8 +12,10 @@ services:
       ATTESTRY_PUBLIC_URL: https://log.example.com
       ATTESTRY_TRUSTED_PROXY: "true"
       ATTESTRY_NO_NEW_LOG: "true"
+      ATTESTRY_METRICS_LISTEN: 0.0.0.0:9464
     ports:
       - 127.0.0.1:8080:8080
+      - 127.0.0.1:9464:9464
     volumes:
       - data:/var/lib/attestry
       - guard:/mnt/attestry-guard

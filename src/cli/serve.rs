@@ -49,6 +49,12 @@ pub struct Arguments {
     /// Address to listen on. Port 0 picks a free port.
     #[arg(long, value_name = "ADDR", default_value = "127.0.0.1:8080")]
     listen: SocketAddr,
+    /// Serve /metrics only on this address, without TLS or credentials. By default, anyone who reaches --listen can read it.
+    #[arg(long, value_name = "ADDR")]
+    metrics_listen: Option<SocketAddr>,
+    /// File to append security events to, as lines of JSON in the OCSF schema. Default: standard error.
+    #[arg(long, value_name = "FILE")]
+    security_events: Option<PathBuf>,
     /// Name of a new log, such as log.example.com/attestry.
     #[arg(long, value_name = "NAME")]
     origin: Option<String>,
@@ -273,11 +279,16 @@ async fn open(
     backends: Backends,
 ) -> Result<Listening, StartError> {
     let listen = arguments.listen()?;
+    let metrics = match arguments.metrics_listen {
+        Some(address) => Some(attestry_http::server::Listener::bind(address, None, true).await?),
+        None => None,
+    };
     let tick = Tick::every(Duration::from_millis(arguments.job_interval));
     let backends = backends
         .with_new_log_format(arguments.format_version)
         .refusing_new_log(arguments.no_new_log)
         .with_courier(arguments.mail.as_deref().map(Courier::from_file).transpose()?)
+        .with_security_events(arguments.security_events.clone())
         .with_workers(arguments.workers());
     let listening = app::start_on(storage, backends, arguments.identity(), &listen, tick).await?;
     let format = listening.service().format_version().await?;
@@ -299,7 +310,9 @@ async fn open(
         tracing::info!(model = model.name(), "using the name model");
         listening.service().set_name_model(Some(std::sync::Arc::new(model.without_cache())));
     }
-    let listening = listening.trusting_provider_audiences(arguments.oidc_audiences);
+    let listening = listening
+        .with_metrics_listener(metrics)
+        .trusting_provider_audiences(arguments.oidc_audiences);
     Ok(if arguments.oidc_trust_email { listening.trusting_provider_addresses() } else { listening })
 }
 
@@ -334,6 +347,9 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     output.line(format_args!("  log key      {}", log.verifier_key()));
     output.line(format_args!("  fingerprint  {}", super::trust::fingerprint(log.verifier_key())));
     output.line(format_args!("  API          {}/docs", listening.base_url()));
+    if let Some(url) = listening.metrics_url() {
+        output.line(format_args!("  metrics      {url}"));
+    }
     output.line(format_args!("  workers      {workers}"));
     let replication = listening.service().audit.replication().await.map_err(Failure::service)?;
     let replication = replication.map(|(state, _)| state);
@@ -366,6 +382,7 @@ async fn announce(listening: &Listening, output: &Output) -> Result<(), Failure>
     output.json(&serde_json::json!({
         "origin": log.origin(),
         "url": listening.base_url(),
+        "metrics_url": listening.metrics_url(),
         "entries": head.size.0,
         "format_version": format,
         "workers": workers,

@@ -455,3 +455,21 @@ async fn a_session_is_kept_by_digest_only() {
     }
     assert!(looked_at > 4096, "the database was there");
 }
+
+#[tokio::test]
+async fn signing_in_and_out_are_security_events_without_the_session_secret() {
+    let (server, file) = (Server::start().await, tempfile::NamedTempFile::new().unwrap());
+    let member = server.contractor().await;
+    server.service.write_security_events(Some(file.path().to_owned())).unwrap();
+    let browser = sign_in(&server, &member).await;
+    browser.call(&server, Method::DELETE, CURRENT).send().await.status(204);
+    is_over(&server, &browser).await;
+    server.service.flush_security_events();
+    let stream = std::fs::read_to_string(file.path()).unwrap();
+    let events = stream.lines().map(|it| serde_json::from_str::<Value>(it).unwrap());
+    let events = events.map(|it| json!([it["metadata"]["event_code"], it["user"]["uid"]]));
+    let key = member.thumbprint().to_string();
+    let expected = json!([["sign-in", key], ["sign-out", key], ["unauthenticated", null]]);
+    assert_eq!(json!(Vec::from_iter(events)), expected);
+    assert!(!stream.contains(browser.cookie().rsplit('=').next().unwrap()));
+}

@@ -94,8 +94,62 @@ fn the_service_starts_with_the_shipped_settings() {
     let directory = tempfile::tempdir().unwrap();
     let settings = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/deploy/attestry.toml");
     let guard = directory.path().join("guard");
-    let local = ["--config", settings, "--guard", text(&guard)];
+    let local = ["--config", settings, "--guard", text(&guard), "--metrics-listen", "127.0.0.1:0"];
     let service = Service::start_with(&directory.path().join("log"), &local);
     assert_eq!(service.url(), "https://log.example.com");
     assert_eq!(service.announced()["origin"], "log.example.com/work");
+}
+
+#[test]
+fn metrics_move_to_their_own_address_and_doctor_warns_of_public_ones() {
+    let scene = Scene::with(&["--metrics-listen", "127.0.0.1:0"]);
+    assert_eq!((status(&scene, "/metrics"), status(&scene, "/health/ready")), (404, 200));
+    let url = scene.service.announced()["metrics_url"].as_str().unwrap().to_owned();
+    let get = |url: String| {
+        let request = async { reqwest::get(url).await?.error_for_status()?.text().await };
+        tokio::runtime::Runtime::new().unwrap().block_on(request)
+    };
+    assert!(get(url.clone()).unwrap().contains("attestry_cases_overdue 0"));
+    assert!(get(url.replace("/metrics", "/api/v1/log")).is_err());
+    scene.submitted("out");
+
+    let verdict = |more: &[&str]| {
+        let public = ["--trusted-proxy", "--public-url", "https://log.example.com"];
+        let data = scene.at("log");
+        let doctor = [&["--json", "doctor", "--data", &data], &public[..], more].concat();
+        let report = crate::cli::support::attestry(&doctor).json();
+        let checks = report["checks"].as_array().unwrap();
+        checks.iter().find(|it| it["name"] == "metrics").unwrap()["status"].clone()
+    };
+    assert_eq!([verdict(&[]), verdict(&["--metrics-listen", "127.0.0.1:0"])], ["warning", "ok"]);
+    assert_eq!(scene.service.stop().0, DONE);
+}
+
+#[test]
+fn after_a_jump_of_the_clock_members_can_sign_and_queued_mail_is_still_sent() {
+    const YEARS_S: &str = "100000000";
+    let scene = Scene::new().restarted_as(|directory, arguments| {
+        let mut command = crate::cli::support::program(arguments);
+        command.env("LD_PRELOAD", crate::cli::support::preloadable("clock", directory));
+        command.env("CLOCK_AHEAD_S", YEARS_S).env("CLOCK_AHEAD_WHILE", directory.join("ahead"));
+        command
+    });
+    let id = scene.submitted("out")["submission"].as_str().unwrap().to_owned();
+    // Without a mail server, these messages wait.
+    notice(&scene.url(), "before@example.org");
+    fs::write(scene.path("ahead"), "").unwrap();
+    notice(&scene.url(), "during@example.org");
+    let rounds = || scene.metric("attestry_job_runs_total{name=\"mail\",outcome=\"succeeded\"}");
+    let before = rounds();
+    until("the mail job has run", || (rounds() > Some(before.unwrap_or(0) + 2)).then_some(()));
+    fs::remove_file(scene.path("ahead")).unwrap();
+    scene.run("cara", &["withdraw", &id, "--yes"]).exits(DONE);
+
+    let (directory, _) = scene.killed();
+    let settings = directory.path().join("mail.toml");
+    let mut server = MailServer::start(&settings);
+    let _scene = Scene::resumed(directory, vec!["--mail".into(), text(&settings).into()]);
+    for address in ["before@example.org", "during@example.org"] {
+        server.body_to(address, "");
+    }
 }

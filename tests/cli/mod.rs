@@ -68,6 +68,7 @@ mod restore_losses;
 mod restore_recalls;
 mod review;
 mod second_reader;
+mod security_events;
 mod serve;
 mod shared_release;
 mod shown;

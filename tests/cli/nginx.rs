@@ -94,8 +94,10 @@ fn members_enroll_and_upload_through_nginx_which_keeps_no_file_and_no_link() {
         .map(|socket| socket.local_addr().unwrap().to_string());
     let (url, guard) = (format!("https://{front}"), folder.join("guard"));
     let local = ["--listen", &back, "--public-url", &url, "--guard", text(&guard), "--no-scan"];
-    let service =
-        Service::start_with(&folder.join("log"), &[&["--config", SETTINGS][..], &local].concat());
+    let service = Service::start_with(
+        &folder.join("log"),
+        &[&["--config", SETTINGS, "--metrics-listen", "127.0.0.1:0"][..], &local].concat(),
+    );
     let _nginx = Nginx::start(folder, &format!("{front} ssl"), std::slice::from_ref(&back));
 
     let run = |arguments: &[&str]| {

@@ -32,6 +32,8 @@ pub struct Backends {
     /// Whether a start must fail instead of creating a log.
     pub(super) refuses_new_log: bool,
     pub(super) workers: attestry_worker::Settings,
+    /// Whether security events are written, and to which file instead of standard error.
+    pub(super) security_events: Option<Option<std::path::PathBuf>>,
     /// Boxed, because every future of a start holds this struct.
     pub(super) courier: Option<Box<Courier>>,
     instance_credentials: bool,
@@ -129,6 +131,13 @@ impl Backends {
     #[must_use]
     pub fn with_workers(self, workers: attestry_worker::Settings) -> Self {
         Self { workers, ..self }
+    }
+
+    /// Writes security events to a file, or else to standard error. The default is to write none.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_security_events(self, file: Option<std::path::PathBuf>) -> Self {
+        Self { security_events: Some(file), ..self }
     }
 
     /// Sets what sends e-mail, if the listener has no mail settings.

@@ -253,6 +253,13 @@ impl Application {
         let vault = open_vault(storage, backends, stores, &entropy).await?;
         let public_entries = identity.entries == EntriesAccess::Public;
         let service = Service::new(log, ledger, vault, policies, clock, entropy, public_entries);
+        if let Some(file) = backends.security_events.clone() {
+            let name = file.clone().unwrap_or_default();
+            service.write_security_events(file).map_err(|error| {
+                let text = format!("cannot write security events to {}: {error}", name.display());
+                start_error(attestry_client::failure::Failure::usage(text))
+            })?;
+        }
         let service = service.with_picture_reader(ocr::engine()).with_disk(Disk::of(&storage.data));
         Ok(service
             .with_workers(backends.workers.clone())
@@ -339,7 +346,14 @@ impl Application {
         let per_peer_max =
             if listen.trusted_proxy { usize::MAX } else { Limits::default().per_peer_max };
         let limits = Limits { per_peer_max, ..Limits::default() };
-        Ok(Listening { application: self, listener, base_url, state, limits })
+        Ok(Listening {
+            application: self,
+            listener,
+            base_url,
+            state,
+            limits,
+            metrics_listener: None,
+        })
     }
 
     /// Drains queued work and closes every file.
@@ -347,6 +361,7 @@ impl Application {
         let Self { service, stores, jobs, .. } = self;
         service.end_rounds();
         jobs.join_within(JOBS_END_WITHIN).await;
+        service.flush_security_events();
         if let Ok(service) = Arc::try_unwrap(service) {
             service.close().await;
         }
@@ -361,6 +376,7 @@ pub struct Listening {
     base_url: Arc<str>,
     state: AppState,
     limits: Limits,
+    metrics_listener: Option<Listener>,
 }
 
 impl Listening {
@@ -395,6 +411,20 @@ impl Listening {
         self
     }
 
+    /// Serves `/metrics` there, and no longer with the other routes.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_metrics_listener(self, metrics_listener: Option<Listener>) -> Self {
+        Self { metrics_listener, ..self }
+    }
+
+    /// The URL of the metrics, if they have an address of their own.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn metrics_url(&self) -> Option<String> {
+        self.metrics_listener.as_ref().map(|it| format!("{}/metrics", it.base_url()))
+    }
+
     /// The invitation for the first administrator, while nobody is enrolled.
     ///
     /// # Errors
@@ -418,7 +448,24 @@ impl Listening {
         self,
         stop: impl Future<Output = ()> + Send + 'static,
     ) -> Result<(), StartError> {
-        let served = self.listener.serve(web::router(self.state, self.limits), stop).await;
+        let router = web::router(self.state.clone(), self.limits);
+        let served = match self.metrics_listener {
+            None => {
+                drop(self.state);
+                self.listener.serve(router, stop).await
+            }
+            Some(listener) => {
+                let [router, metrics] = http::metrics::split_off(router, self.state);
+                let (serving, ended) = tokio::sync::oneshot::channel::<()>();
+                let main = async {
+                    let _until_it_ends = serving;
+                    self.listener.serve(router, stop).await
+                };
+                let metrics = listener.serve(metrics, async { drop(ended.await) });
+                let (main, metrics) = tokio::join!(main, metrics);
+                main.and(metrics)
+            }
+        };
         self.application.close().await;
         Ok(served?)
     }

@@ -115,6 +115,7 @@ impl ServiceProcess {
         remove_settings(&mut command);
         // A few keys simulate many users. Earlier releases have no such limit: they ignore the variable, but refuse the flag.
         command.env("ATTESTRY_MAX_REQUESTS_PER_SECOND", "0");
+        command.env("ATTESTRY_SECURITY_EVENTS", data.with_extension("events"));
         command.envs(options.variables.iter().cloned());
         if let Some(url) = &options.database {
             command.env("ATTESTRY_DATABASE", url);

@@ -18,7 +18,7 @@ use attestry_proof::{
     hash::Hash,
     key::{PublicKey, Thumbprint},
 };
-use attestry_service::{ServiceError, portal::TOKEN_PREFIX};
+use attestry_service::{ServiceError, kernel::security::note_actor, portal::TOKEN_PREFIX};
 use attestry_store::{identity::sessions::SessionRecord, ledger::KeyRecord};
 use axum::{
     body::Bytes,
@@ -224,6 +224,7 @@ async fn authenticate(app: &AppState, parts: &Parts) -> Result<Caller, Problem> 
     if !parts.headers.contains_key(header::AUTHORIZATION)
         && let Some(caller) = session::caller(app, parts).await?
     {
+        note_actor(caller.key.key.thumbprint());
         quota::admit_member(app, parts, &caller.key).await?;
         explain_restriction(app, parts, &caller.key)?;
         return Ok(caller);
@@ -231,6 +232,7 @@ async fn authenticate(app: &AppState, parts: &Parts) -> Result<Caller, Problem> 
     let (key, claims) = by_token(app, parts).await?;
     let body = vouched(&claims)?;
     spend(app, &claims, &key.key).await?;
+    note_actor(key.key.thumbprint());
     // After the token is spent, so that replaying someone's token takes nothing from their quota.
     quota::admit_member(app, parts, &key).await?;
     explain_restriction(app, parts, &key)?;

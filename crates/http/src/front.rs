@@ -45,11 +45,20 @@ pub(super) enum RouteKind {
 }
 
 /// For every request: admits and measures it, and gives a refusal its form.
-pub(super) async fn admit(
+pub(super) fn admit(
     State(front): State<Arc<Front>>,
-    mut request: Request,
+    request: Request,
     next: Next,
-) -> Response {
+) -> impl Future<Output = Response> {
+    // A caller may choose the ID, so it is kept only if it cannot be text.
+    let id = request
+        .headers()
+        .get("x-request-id")
+        .and_then(|it| uuid::Uuid::try_parse_ascii(it.as_bytes()).ok());
+    attestry_service::kernel::security::in_request(id, admit_one(front, request, next))
+}
+
+async fn admit_one(front: Arc<Front>, mut request: Request, next: Next) -> Response {
     let measurement = Measurement::begin(&request);
     let is_concise = problem::is_concise(request.uri().path());
     let body_bytes = request.body().size_hint().lower();
@@ -68,6 +77,10 @@ pub(super) async fn admit(
     }
     let response = outage::explain(&front.app, body_bytes, response).await;
     let response = problem::unify(is_concise, response).await;
+    if matches!(response.status(), StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN) {
+        let (method, route) = measurement.operation();
+        front.app.service.report_refusal(response.status().as_u16(), method, route);
+    }
     measurement.end(response.status());
     response
 }

@@ -5,14 +5,20 @@ use std::{
     time::{Duration, Instant},
 };
 
+use attestry_api::problem::Problem;
 use attestry_service::{ServiceError, installation::Replication, kernel::health::Dependency};
 use axum::{
-    extract::{MatchedPath, Request},
-    http::{Method, StatusCode},
+    Router,
+    extract::{MatchedPath, Request, State},
+    http::{Method, StatusCode, header},
+    response::{IntoResponse as _, Response},
+    routing::{any, get},
 };
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
 use super::{AppState, probes};
+
+const PATH: &str = "/metrics";
 
 /// Upper bounds of the buckets for durations, in seconds.
 const SECONDS: [f64; 12] =
@@ -58,14 +64,30 @@ pub fn install() -> Result<PrometheusHandle, BuildError> {
 /// Exports the series that alerts watch from the start: Prometheus sees no increase in a counter that first appears at 1.
 fn register_zeros() {
     metrics::gauge!("attestry_batch_pending_entries").increment(0.0);
+    metrics::counter!("attestry_security_events_lost_total").increment(0);
     for outcome in ["committed", "failed"] {
         metrics::counter!("attestry_batches_total", "outcome" => outcome).increment(0);
     }
 }
 
+/// The page of metrics.
+pub(super) async fn page(app: &AppState) -> Response {
+    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4")], render(app).await).into_response()
+}
+
+/// Takes the metrics out of `router`. Returns the rest, and a router that has only them.
+#[doc(hidden)]
+pub fn split_off(router: Router, app: AppState) -> [Router; 2] {
+    let moved = async || Problem::not_found("metrics are served on a separate address");
+    [
+        Router::new().route(PATH, any(moved)).fallback_service(router),
+        Router::new().route(PATH, get(async |State(app)| page(&app).await)).with_state(app),
+    ]
+}
+
 /// All metrics as text. How it is with checkpoints is looked up now: where none is signed any more, nothing happens
 /// that would be counted.
-pub(super) async fn render(app: &AppState) -> String {
+async fn render(app: &AppState) -> String {
     let (not_ready, failing, ()) = tokio::join!(
         probes::not_ready(app),
         app.service.audit.failing_dependencies(),
@@ -129,9 +151,14 @@ impl Measurement {
         Self { route, method, started: Instant::now() }
     }
 
+    /// The method and the route's pattern.
+    pub(super) fn operation(&self) -> (&'static str, &str) {
+        (self.method, self.route.as_ref().map_or("none", MatchedPath::as_str))
+    }
+
     pub(super) fn end(self, status: StatusCode) {
-        let route = self.route.as_ref().map_or("none", MatchedPath::as_str).to_owned();
-        let (method, status) = (self.method, status.as_str().to_owned());
+        let (method, route) = self.operation();
+        let (route, status) = (route.to_owned(), status.as_str().to_owned());
         metrics::counter!("attestry_requests_total", "route" => route.clone(), "method" => method, "status" => status)
             .increment(1);
         metrics::histogram!("attestry_request_seconds", "route" => route)

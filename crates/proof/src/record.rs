@@ -75,6 +75,39 @@ pub enum Content {
     Case(case::CaseEntry),
     /// A legal officer approved work that the second reader recognized or did not read in full.
     Approval(Approval),
+    /// A member changed a setting of a program.
+    Setting { program: String, requested_by: KeyId, setting: Setting },
+}
+
+/// A program's setting that has no other kind of entry, with its new value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Setting {
+    AllowsOriginals(bool),
+    RequiresDecisions(bool),
+    RequiresApproval(bool),
+    /// Without the title, which may name a client.
+    Title,
+}
+
+impl Setting {
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::AllowsOriginals(_) => "allows-originals",
+            Self::RequiresDecisions(_) => "requires-decisions",
+            Self::RequiresApproval(_) => "requires-approval",
+            Self::Title => "title",
+        }
+    }
+
+    pub const fn value(self) -> Option<bool> {
+        match self {
+            Self::AllowsOriginals(value)
+            | Self::RequiresDecisions(value)
+            | Self::RequiresApproval(value) => Some(value),
+            Self::Title => None,
+        }
+    }
 }
 
 /// Who approved which version of a submission, and what was known of its files.
@@ -328,6 +361,13 @@ impl TypedRecord {
                 ("Files recognized", approval.recognized_files.to_string()),
                 ("Files not read in full", approval.unread_files.to_string()),
             ],
+            Content::Setting { program, requested_by, setting } => {
+                let value = setting.value().map(|it| format!(" to {it}")).unwrap_or_default();
+                vec![
+                    ("Record", format!("the setting {} of {program} was changed{value}", setting.name())),
+                    ("Requested by the key", requested_by.to_string()),
+                ]
+            }
             Content::Access(change) => vec![("Record", change.describe())],
             Content::Statement { .. } => {
                 let mut lines =

@@ -186,6 +186,21 @@ impl Replication {
 pub async fn confinement(workers: &Workers) -> Finding {
     let lacking = match workers.confinement().await {
         Ok(Some(Confinement { landlock: true, seccomp: true })) => {
+            match attestry_worker::probe_confinement() {
+                Ok(gaps) if gaps.is_empty() => {}
+                Ok(gaps) => {
+                    return Verdict::Warning.because(
+                        format_args!("not confined: despite Landlock and seccomp, they can {}", gaps.join(", ")),
+                        "Run the service on a Linux kernel that enforces both, without an emulation layer.",
+                    );
+                }
+                Err(error) => {
+                    return Verdict::Warning.because(
+                        format_args!("their confinement could not be checked: {error}"),
+                        "Give the service a writable temporary directory, in TMPDIR or /tmp.",
+                    );
+                }
+            }
             if attestry_connectors::ocr::installed().is_none_or(|engine| engine.is_confined()) {
                 return Finding::ok("confined by Landlock and seccomp");
             }

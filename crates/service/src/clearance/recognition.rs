@@ -211,10 +211,10 @@ impl ClearanceService {
     ) -> Result<(), ServiceError> {
         self.identity.may_set_originals(caller, program)?;
         self.identity.require_program(program).await?;
+        let setting = attestry_proof::record::Setting::RequiresApproval(required);
+        self.kernel.log_setting(caller.key.thumbprint(), program, setting).await?;
         self.kernel.journal_setting(program, Rule::ApprovalRequired, required)?;
         self.kernel.ledger.file_notes().set_requires_approval(program, required).await?;
-        let by = caller.key.thumbprint();
-        tracing::info!(program, required, %by, "set whether recognized or unread work needs approval");
         Ok(())
     }
 }

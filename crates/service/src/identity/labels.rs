@@ -61,6 +61,10 @@ impl IdentityService {
     ) -> Result<(), ServiceError> {
         let program = caller.program.as_str();
         self.kernel.authorize(Some(caller), Action::SetRetention, Thing::Program(program))?;
+        if is_title(title) {
+            let setting = attestry_proof::record::Setting::Title;
+            self.kernel.log_setting(caller.key.thumbprint(), program, setting).await?;
+        }
         self.set_title(program, title).await
     }
 

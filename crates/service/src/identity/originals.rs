@@ -76,12 +76,12 @@ impl IdentityService {
     ) -> Result<(), ServiceError> {
         self.may_set_originals(caller, program)?;
         self.require_program(program).await?;
+        let setting = attestry_proof::record::Setting::AllowsOriginals(allowed);
+        self.kernel.log_setting(caller.key.thumbprint(), program, setting).await?;
         self.kernel.journal_setting(program, Rule::OriginalsForbidden, !allowed)?;
         if !self.kernel.ledger.people().set_allows_originals(program, allowed).await? {
             return Err(ServiceError::NotFound { what: "program", id: program.to_owned() });
         }
-        let by = caller.key.thumbprint();
-        tracing::info!(program, allowed, %by, "set whether originals may be uploaded");
         Ok(())
     }
 

@@ -106,6 +106,8 @@ impl IdentityService {
             opened_at: self.kernel.now(),
         };
         if self.kernel.ledger.people().open_program(&program).await? {
+            let opened = crate::kernel::security::Event::setting(new.name, "program-opened", true);
+            self.kernel.report(opened, None);
             // A statement of its own: a crash in between leaves a program that keeps everything.
             return match new.retention_days {
                 None => Ok(program),

@@ -21,6 +21,7 @@ use uuid::Uuid;
 use zeroize::Zeroizing;
 
 use super::{IdentityService, tickets::Tickets};
+use crate::kernel::security::Event;
 use crate::{
     ServiceError, boxed,
     kernel::authorize::{Action, Thing},
@@ -181,6 +182,7 @@ impl IdentityService {
         };
         let sessions = self.kernel.ledger.sessions();
         sessions.open_session(&record, self.moment(), SESSIONS_OF_KEY_MAX).await?;
+        self.kernel.report(Event::SignIn { key: record.thumbprint, method: method.as_str() }, None);
         Ok(OpenedSession { secret, record })
     }
 
@@ -234,10 +236,11 @@ impl IdentityService {
         let sessions = self.kernel.ledger.sessions();
         let session = sessions.session(id, self.moment()).await?.ok_or_else(unknown)?;
         self.require_end_session(caller, session.thumbprint).await?;
-        match sessions.end_session(id).await? {
-            true => Ok(()),
-            false => Err(unknown()),
+        if !sessions.end_session(id).await? {
+            return Err(unknown());
         }
+        self.kernel.report(Event::SignOut { key: session.thumbprint }, None);
+        Ok(())
     }
 
     async fn require_end_session(

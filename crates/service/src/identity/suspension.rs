@@ -13,6 +13,7 @@ use attestry_store::ledger::{KeyRecord, Role, Roles};
 use uuid::Uuid;
 
 use super::{IdentityService, sign_in::ProviderIdentity};
+use crate::kernel::security::{Event, KeyChange};
 use crate::{
     Service, ServiceError, boxed,
     kernel::{
@@ -313,9 +314,20 @@ impl IdentityService {
     ) -> Result<(), ServiceError> {
         for change in changes {
             let description = change.describe();
+            let event = match &change {
+                AccessChange::KeySuspended { key, .. } => {
+                    Event::Key { key: key.0, change: KeyChange::Suspended }
+                }
+                AccessChange::KeyReinstated { key } => {
+                    Event::Key { key: key.0, change: KeyChange::Reinstated }
+                }
+                AccessChange::SignInRequired { program, within_hours, .. } => {
+                    Event::setting(program, "sign-in-within-hours", *within_hours)
+                }
+            };
             let record =
                 self.kernel.typed_record(None, Content::Access(change), (vec![], vec![])).await?;
-            self.kernel.append(record).await?;
+            self.kernel.report(event, Some(self.kernel.append(record).await?.index));
             tracing::info!("{description}");
         }
         self.kernel.read_restrictions().await

@@ -30,12 +30,12 @@ impl IdentityService {
     ) -> Result<(), ServiceError> {
         self.may_set_originals(caller, program)?;
         self.require_program(program).await?;
+        let setting = attestry_proof::record::Setting::RequiresDecisions(required);
+        self.kernel.log_setting(caller.key.thumbprint(), program, setting).await?;
         self.kernel.journal_setting(program, Rule::DecisionsRequired, required)?;
         if !self.kernel.ledger.file_notes().set_requires_decisions(program, required).await? {
             return Err(ServiceError::NotFound { what: "program", id: program.to_owned() });
         }
-        let by = caller.key.thumbprint();
-        tracing::info!(program, required, %by, "set whether every listed item must be decided");
         Ok(())
     }
 }

@@ -138,6 +138,12 @@ impl IntakeService {
     /// A failing ledger. What the vault could not delete is logged, and found again by the next sweep.
     #[boxed]
     pub async fn sweep(&self) -> Result<Swept, ServiceError> {
+        if self.kernel.clock.has_jumped() {
+            tracing::warn!(
+                "the clock has jumped forward, so nothing expires until it is corrected or a day has passed"
+            );
+            return Ok(Swept::default());
+        }
         let now = self.kernel.clock.now().timestamp();
         let before = now - ABANDONED_AFTER_S;
         let mut swept = Swept::default();

@@ -10,7 +10,10 @@ use attestry_proof::{
 };
 use attestry_store::ledger::{Precondition, StoredPayload};
 
-use super::Kernel;
+use super::{
+    Kernel,
+    security::{Event, KeyChange},
+};
 use crate::ServiceError;
 
 /// Entries read at a time.
@@ -39,13 +42,29 @@ impl Kernel {
             Some(record) => self.policy_stated_at(record.index).await?,
             None => None,
         };
+        let program = event.program().as_str();
+        let reported = match &event {
+            AdminEvent::DualControl { .. } => Event::setting(program, "dual-control", true),
+            AdminEvent::EraseIdentity { key, .. } => {
+                Event::Key { key: key.0, change: KeyChange::IdentityErasureApproved }
+            }
+            AdminEvent::AdminRecovery { .. } => {
+                Event::setting(program, "administrator-invited-from-host", true)
+            }
+            AdminEvent::ServiceToken { account, .. } => {
+                Event::setting(program, "service-account-token", account.to_string())
+            }
+            _ => Event::setting(program, "other", true),
+        };
         let missing = || ServiceError::NotFound { what: "policy", id: "in this log".to_owned() };
         let payload = Payload::from(Announcement::recording(stated.ok_or_else(missing)?, event)?);
         let service = &*self.log.signers().service;
         let about = (ContentType::Policy, Subject::Key(service.public_key().thumbprint()));
         let candidate =
             self.own_entry(self.now(), about, &payload, (preconditions, vec![])).await?;
-        Ok(self.append(candidate).await?.index)
+        let index = self.append(candidate).await?.index;
+        self.report(reported, Some(index));
+        Ok(index)
     }
 
     /// The entry that put a program under dual control.

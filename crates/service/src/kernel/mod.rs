@@ -32,6 +32,8 @@ pub(crate) mod refusal;
 pub mod restrictions;
 pub(crate) mod safeguards;
 pub mod sealing;
+#[doc(hidden)]
+pub mod security;
 pub(crate) mod setback;
 pub mod state;
 pub(crate) mod statements;
@@ -88,6 +90,8 @@ pub struct Kernel {
     pub(crate) meters: quotas::Meters,
     /// The name of the organization that runs the service.
     pub(crate) operator: Mutex<Option<String>>,
+    /// Where security events go, if anywhere.
+    security: std::sync::OnceLock<security::Stream>,
 }
 
 impl Kernel {
@@ -124,6 +128,7 @@ impl Kernel {
             restrictions: Opaque::new(restrictions::Restrictions::new()),
             meters: quotas::Meters::new(),
             operator: Mutex::new(None),
+            security: std::sync::OnceLock::new(),
         });
         if let Some(fence) = kernel.ledger.fence() {
             // An entry encrypted under a cached key that the server lacks could never be read again.

@@ -382,7 +382,12 @@ impl Kernel {
                 self.clock.now(),
                 version + 1,
             )?;
-            if self.log.append(candidate).await?.appended {
+            let logged = self.log.append(candidate).await?;
+            if logged.appended {
+                let value = policies.digest().to_string().into();
+                let event =
+                    super::security::Event::Setting { program: None, name: "policies", value };
+                self.report(event, Some(logged.index));
                 break;
             }
             // A bundle that was in force earlier in this second is stated by the same bytes, which

@@ -50,6 +50,21 @@ impl Kernel {
         self.sealed_entry(Subject::Submission(id), id, &bytes, changes).await
     }
 
+    /// Logs that a member changes a program's setting. Call it before the change, so that none goes unrecorded.
+    pub(crate) async fn log_setting(
+        &self,
+        by: Thumbprint,
+        program: &str,
+        setting: attestry_proof::record::Setting,
+    ) -> Result<(), ServiceError> {
+        let event = super::security::Event::setting(program, setting.name(), setting.value());
+        let requested_by = attestry_proof::payload::fields::KeyId(by);
+        let content = Content::Setting { program: program.to_owned(), requested_by, setting };
+        let record = Box::pin(self.typed_record(None, content, (vec![], vec![]))).await?;
+        self.report(event, Some(self.append(record).await?.index));
+        Ok(())
+    }
+
     /// Publishes a status. If the format version can only approximate it, a record of the exact one is logged with it.
     /// Returns false if the log already has a status of the same bytes.
     pub(crate) async fn log_status(

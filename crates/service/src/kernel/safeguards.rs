@@ -145,8 +145,20 @@ impl Kernel {
                 LogError::NotCommitted(error.to_string())
             })?;
         }
+        let mut events = Vec::new();
+        for (at, (candidate, _)) in entries.iter().enumerate() {
+            let own = candidate.effects.iter().filter_map(super::security::Event::of_effect);
+            events.extend(own.map(|event| (at, event)));
+        }
         let candidates = entries.into_iter().map(|(candidate, _)| candidate).collect();
         let logged = self.log.append_all(candidates).await;
+        for (at, event) in events {
+            if let Some(entry) =
+                logged.as_ref().ok().and_then(|it| it.get(at)).filter(|it| it.appended)
+            {
+                self.report(event, Some(entry.index));
+            }
+        }
         if !refusals.is_empty()
             && matches!(logged, Err(LogError::Stale(_)))
             && let Err(error) = Safeguard::append_to(self.log.journal(), &refusals)

@@ -32,7 +32,11 @@ impl Kernel {
     ) -> Result<Logged, ServiceError> {
         let candidate =
             self.own_entry(self.now(), (ContentType::Sealed, subject), payload, changes).await?;
-        Ok(self.append(candidate).await?)
+        let logged = self.append(candidate).await?;
+        if let Some(event) = super::security::Event::of_access(payload) {
+            self.report(event, Some(logged.index));
+        }
+        Ok(logged)
     }
 
     /// Signs a payload of the service, in the form that the log's format version allows.

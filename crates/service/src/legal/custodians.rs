@@ -284,6 +284,9 @@ impl LegalService {
         for record in self.kernel.ledger.custodians().holds_untold(PAGE).await? {
             noted(record.id, self.tell_late(&record).await);
         }
+        if self.kernel.clock.has_jumped() {
+            return Ok(());
+        }
         for due in self.kernel.ledger.custodians().reminders_due(self.kernel.now(), PAGE).await? {
             noted(due.hold, self.remind(&due).await);
         }

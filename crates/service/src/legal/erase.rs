@@ -111,7 +111,9 @@ impl LegalService {
             let (due, stuck): (Vec<_>, Vec<_>) = {
                 let retries = self.stuck_orders.lock();
                 let is_due = |it: &ErasureRecord| {
-                    retries.get(&it.ordered).is_none_or(|it| it.retry_at <= now)
+                    retries
+                        .get(&it.ordered)
+                        .is_none_or(|it| !(now + 1..=now + RETRY_AFTER_S).contains(&it.retry_at))
                 };
                 orders.into_iter().partition(is_due)
             };

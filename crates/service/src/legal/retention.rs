@@ -68,6 +68,9 @@ impl LegalService {
     /// A failing store. What cannot be done for one program keeps no other waiting.
     #[boxed]
     pub async fn open_retention_cases(&self) -> Result<(), ServiceError> {
+        if self.kernel.clock.has_jumped() {
+            return Ok(());
+        }
         for program in self.kernel.ledger.retention().programs_due(self.kernel.now(), PAGE).await? {
             if let Err(error) = self.open_cases_in(&program).await {
                 setback::note(

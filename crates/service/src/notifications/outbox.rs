@@ -176,7 +176,7 @@ impl NotificationsService {
         let mut round = Round::Done;
         for (record, sealed) in due {
             let now = self.kernel.now();
-            let attempt = if now >= record.queued_at.saturating_add(GIVE_UP_AFTER_S) {
+            let attempt = if self.is_too_old(&record, now) {
                 let last = record.problem.as_deref().unwrap_or("no mail server is configured");
                 Attempt::Failed { problem: format!("gave up: {last}") }
             } else {
@@ -216,6 +216,11 @@ impl NotificationsService {
             courier.close().await;
         }
         Ok(round)
+    }
+
+    /// Whether it is time to give a message up.
+    pub(super) fn is_too_old(&self, record: &MessageRecord, now: i64) -> bool {
+        now >= record.queued_at.saturating_add(GIVE_UP_AFTER_S) && !self.kernel.clock.has_jumped()
     }
 
     /// Whether e-mail is waiting that could be sent now.

@@ -21,7 +21,7 @@ use uuid::Uuid;
 use super::{
     NotificationsService,
     instruction::{Act, Copies, Instruction, PAUSED},
-    outbox::{GIVE_UP_AFTER_S, noted, open_beside, register_counters, wait},
+    outbox::{noted, open_beside, register_counters, wait},
 };
 use crate::{
     ServiceError, boxed,
@@ -237,7 +237,7 @@ impl NotificationsService {
 
     async fn call(&self, caller: &Caller, record: &MessageRecord, sealed: &[u8]) -> Attempt {
         let now = self.kernel.now();
-        if now >= record.queued_at.saturating_add(GIVE_UP_AFTER_S) {
+        if self.is_too_old(record, now) {
             let last = record.problem.as_deref().unwrap_or("no delivery was attempted");
             return Attempt::Failed { problem: format!("gave up: {last}") };
         }

@@ -186,6 +186,12 @@ impl PortalService {
         self.kernel.ledger.portal().revoke_accounts(Some(account.id)).await?;
         self.cancel_invitations(&account).await?;
         self.kernel.ledger.webhooks().drop_webhook(recipient(account.id)).await?;
+        let event = crate::kernel::security::Event::setting(
+            program,
+            "service-account-revoked",
+            account.id.to_string(),
+        );
+        self.kernel.report(event, None);
         tracing::info!(program, name, by = %admin.key.thumbprint(), "service account revoked");
         Ok(())
     }

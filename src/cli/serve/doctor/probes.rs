@@ -34,6 +34,7 @@ type Checked = Result<Finding, Box<dyn Error>>;
 #[derive(Clone, Copy)]
 pub(super) enum Check {
     Settings,
+    Metrics,
     BrowserModule,
     NameModel,
     Tesseract,
@@ -51,6 +52,7 @@ impl Check {
     pub(super) fn all() -> impl Iterator<Item = Self> {
         let parts = [
             Self::Settings,
+            Self::Metrics,
             Self::BrowserModule,
             Self::NameModel,
             Self::Tesseract,
@@ -66,6 +68,7 @@ impl Check {
     pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Settings => "settings",
+            Self::Metrics => "metrics",
             Self::BrowserModule => installation::BROWSER_MODULE,
             Self::NameModel => installation::NAME_MODEL,
             Self::Tesseract => installation::TESSERACT,
@@ -92,7 +95,8 @@ impl Check {
     async fn probe(self, arguments: &Arguments) -> Checked {
         Ok(match self {
             Self::Settings => settings(arguments).await?,
-Self::BrowserModule if arguments.no_browser_module => Verdict::Warning.because(
+            Self::Metrics => metrics(arguments),
+            Self::BrowserModule if arguments.no_browser_module => Verdict::Warning.because(
                 "turned off, so contractors must upload their originals to anonymize them in the browser",
                 "Remove --no-browser-module.",
             ),
@@ -121,6 +125,20 @@ async fn settings(arguments: &Arguments) -> Checked {
         Ok(_) => Ok(Finding::ok(format_args!("they can be read, and {address} is free"))),
         Err(error) if error.kind() == ErrorKind::AddrInUse => occupant(arguments).await,
         Err(error) => Err(format!("cannot listen on {address}: {error}").into()),
+    }
+}
+
+fn metrics(arguments: &Arguments) -> Finding {
+    let is_local = arguments.listen.ip().is_loopback()
+        && arguments.public_url.is_none()
+        && !arguments.trusted_proxy;
+    match arguments.metrics_listen {
+        Some(address) => Finding::ok(format_args!("served only on {address}")),
+        None if is_local => Finding::ok("served with the other routes, to this machine only"),
+        None => Verdict::Warning.because(
+            "served without credentials with the other routes, and they tell of overdue cases and pending erasures",
+            "Set --metrics-listen to an address that only your monitoring can reach.",
+        ),
     }
 }
 

@@ -157,6 +157,5 @@ async fn ready(State(app): App, _: Probes) -> Response {
     )
 )]
 async fn metrics(State(app): App, _: Probes) -> Response {
-    let text = crate::metrics::render(&app).await;
-    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4")], text).into_response()
+    crate::metrics::page(&app).await
 }

@@ -265,7 +265,7 @@ impl LegalService {
         &self,
         records: Vec<OrganizationChanges>,
     ) -> Result<(), ServiceError> {
-        let mut entries = Vec::new();
+        let (mut entries, program) = (Vec::new(), records.first().map(|it| it.program.clone()));
         for record in records {
             entries.push((
                 self.kernel
@@ -274,8 +274,10 @@ impl LegalService {
                 None,
             ));
         }
-        if !entries.is_empty() {
-            self.kernel.append_all(entries).await?;
+        if let Some(program) = program {
+            let logged = self.kernel.append_all(entries).await?;
+            let event = crate::kernel::security::Event::setting(&program, "organizations", ());
+            self.kernel.report(event, logged.last().map(|it| it.index));
         }
         Ok(())
     }

@@ -95,6 +95,9 @@ fn message_of(row: &Row) -> Result<MessageRecord, StoreError> {
     })
 }
 
+/// No retry waits this long, so a later attempt was scheduled by a clock that has since been corrected.
+const WAIT_S_MAX: i64 = 2 * 24 * 3600;
+
 impl Outbox for SqlLedger {
     fn due(
         &self,
@@ -104,11 +107,11 @@ impl Outbox for SqlLedger {
     ) -> BoxFuture<'_, Result<Vec<SealedMessage>, StoreError>> {
         async move {
             let sql = format!(
-                "SELECT {COLUMNS}, sealed FROM outbox WHERE state = 'due' AND channel = ? AND next_try <= ?
+                "SELECT {COLUMNS}, sealed FROM outbox WHERE state = 'due' AND channel = ? AND (next_try <= ? OR next_try > ?)
                  ORDER BY occasion = '{INVITATION_MAIL}', next_try, step_index, id LIMIT ?"
             );
             let query = db::query(sqlx::AssertSqlSafe(sql)).bind(channel.as_str());
-            let query = query.bind(at).bind(limit);
+            let query = query.bind(at).bind(at.saturating_add(WAIT_S_MAX)).bind(limit);
             let rows = query.fetch_all(&self.readers).await?;
             rows.iter().map(|row| Ok((message_of(row)?, row.try_get(10)?))).collect()
         }

@@ -1,0 +1,176 @@
+//! Security events: who signed in, who was refused, and what changed or was exported.
+//!
+//! The stream cannot be erased, so an [`Event`] has no field that could hold content, a secret or a person's name.
+
+mod ocsf;
+mod stream;
+
+use std::{cell::Cell, io, path::PathBuf};
+
+use attestry_proof::{
+    key::Thumbprint,
+    payload::{
+        Payload,
+        access::{AccessAct, AccessObject},
+    },
+    size::LeafIndex,
+};
+use attestry_store::ledger::Effect;
+use uuid::Uuid;
+
+pub(super) use self::stream::Stream;
+use super::Kernel;
+use crate::Service;
+
+/// What happened.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Event {
+    SignIn {
+        key: Thumbprint,
+        method: &'static str,
+    },
+    SignOut {
+        key: Thumbprint,
+    },
+    /// A response with status 401 or 403. The route is a pattern, never a request's path.
+    Refusal {
+        status: u16,
+        method: &'static str,
+        route: String,
+    },
+    Key {
+        key: Thumbprint,
+        change: KeyChange,
+    },
+    /// A setting of a program, or of the log. Values are booleans, numbers and hashes.
+    Setting {
+        program: Option<String>,
+        name: &'static str,
+        value: serde_json::Value,
+    },
+    Export {
+        key: Thumbprint,
+        what: &'static str,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum KeyChange {
+    Enrolled { program: String, roles: String, replaces: Option<Thumbprint> },
+    Revoked,
+    Suspended,
+    Reinstated,
+    IdentityErasureApproved,
+}
+
+impl Event {
+    pub(crate) fn setting(
+        program: &str,
+        name: &'static str,
+        value: impl Into<serde_json::Value>,
+    ) -> Self {
+        Self::Setting { program: Some(program.to_owned()), name, value: value.into() }
+    }
+
+    pub(super) fn of_effect(effect: &Effect) -> Option<Self> {
+        Some(match effect {
+            Effect::EnrolKey { key, roles, program, replaces, .. } => Self::Key {
+                key: key.thumbprint(),
+                change: KeyChange::Enrolled {
+                    program: program.clone(),
+                    roles: roles.to_words(),
+                    replaces: *replaces,
+                },
+            },
+            Effect::RevokeKey(key) => Self::Key { key: *key, change: KeyChange::Revoked },
+            Effect::SetRetention { program, days, .. } => {
+                Self::setting(program, "retention-days", *days)
+            }
+            _ => return None,
+        })
+    }
+
+    /// The event of an access record, unless that is only of a view.
+    pub(super) fn of_access(payload: &Payload) -> Option<Self> {
+        let Payload::Access(access) = payload else { return None };
+        let what = match (access.body().act, access.body().object) {
+            (AccessAct::View, _) => return None,
+            (AccessAct::Export, _) => "audit-pack",
+            (AccessAct::Download, AccessObject::Release(_)) => "release",
+            (AccessAct::Download, _) => "file",
+        };
+        Some(Self::Export { key: access.body().by.0, what })
+    }
+
+    /// Whether a caller can cause it again and again, so that repetitions are summarized.
+    const fn can_flood(&self) -> bool {
+        !matches!(self, Self::Key { .. } | Self::Setting { .. })
+    }
+}
+
+/// An event with its circumstances.
+#[derive(Clone, Debug)]
+struct Occurrence {
+    event: Event,
+    at_ms: i64,
+    request: Request,
+    /// The log entry that records it.
+    entry: Option<LeafIndex>,
+}
+
+/// What is known of the request that is being served.
+#[derive(Clone, Copy, Debug, Default)]
+struct Request {
+    id: Option<Uuid>,
+    actor: Option<Thumbprint>,
+}
+
+tokio::task_local! {
+    static REQUEST: Cell<Request>;
+}
+
+/// Attributes the events of `serving` to one request.
+pub fn in_request<F: Future>(id: Option<Uuid>, serving: F) -> impl Future<Output = F::Output> {
+    REQUEST.scope(Cell::new(Request { id, actor: None }), serving)
+}
+
+/// Names the key that authenticated the current request.
+pub fn note_actor(key: Thumbprint) {
+    let _outside_a_request =
+        REQUEST.try_with(|it| it.set(Request { actor: Some(key), ..it.get() }));
+}
+
+impl Kernel {
+    pub(crate) fn report(&self, event: Event, entry: Option<LeafIndex>) {
+        if let Some(stream) = self.security.get() {
+            let request = REQUEST.try_with(Cell::get).unwrap_or_default();
+            let at_ms = self.clock.now().timestamp_millis();
+            stream.send(Occurrence { event, at_ms, request, entry });
+        }
+    }
+}
+
+impl Service {
+    /// Starts writing security events to a file, or else to standard error.
+    ///
+    /// # Errors
+    /// The file cannot be opened for appending.
+    #[doc(hidden)]
+    pub fn write_security_events(&self, file: Option<PathBuf>) -> io::Result<()> {
+        let stream = Stream::start(file, self.kernel.log.origin().to_owned())?;
+        self.kernel.security.set(stream).or(Err(io::ErrorKind::AlreadyExists.into()))
+    }
+
+    /// Reports that the current request got the status 401 or 403.
+    #[doc(hidden)]
+    pub fn report_refusal(&self, status: u16, method: &'static str, route_pattern: &str) {
+        self.kernel
+            .report(Event::Refusal { status, method, route: route_pattern.to_owned() }, None);
+    }
+
+    /// Waits briefly until the events so far, and their summaries, are written.
+    #[doc(hidden)]
+    pub fn flush_security_events(&self) {
+        self.kernel.security.get().into_iter().for_each(Stream::flush);
+    }
+}

@@ -1,0 +1,110 @@
+//! The stream of security events.
+
+use std::{collections::BTreeSet, fs};
+
+use serde_json::{Value, json};
+
+use crate::cli::{
+    releases::Released,
+    scene::Scene,
+    support::{DONE, REFUSED, USAGE, attestry, text},
+};
+
+fn events_in(stream: &str) -> Vec<Value> {
+    let lines = stream.lines().filter(|line| line.starts_with('{'));
+    lines.map(|line| serde_json::from_str(line).unwrap()).collect()
+}
+
+fn with_code<'a>(events: &'a [Value], code: &str) -> Vec<&'a Value> {
+    events.iter().filter(|it| it["metadata"]["event_code"] == code).collect()
+}
+
+#[test]
+fn events_tell_who_did_what_and_hold_no_name_or_secret() {
+    let Released { scene, ids } = Released::new();
+    let file = scene.at("events.jsonl");
+    let (directory, mut settings) = scene.killed();
+    settings.extend(["--security-events".to_owned(), file.clone()]);
+    let released = Released { scene: Scene::resumed(directory, settings), ids };
+    let (scene, id) = (&released.scene, &released.ids[0]);
+
+    let invitation = scene.invite_person("pilot", "legal", "zenobia");
+    scene.enroll("zenobia", &invitation);
+    scene.run("admin", &["program", "originals", "pilot", "--forbid"]).exits(DONE);
+    scene.run("cara", &["program", "originals", "pilot", "--allow"]).exits(REFUSED);
+    released.create("1.0");
+    assert_eq!(released.export("1.0", "release").0, DONE);
+    let pack = ["export", id, "--purpose", "legal", "--note", "Planted v. Note", "--out"];
+    scene.run("zenobia", &[&pack[..], &[&scene.at("pack.zip")]].concat()).exits(DONE);
+    scene
+        .run("admin", &["key", "revoke", &scene.thumbprint("zenobia"), "--reason", "misuse"])
+        .exits(DONE);
+    let flood = async {
+        let client = reqwest::Client::new();
+        for _ in 0..25 {
+            let url = format!("{}/api/v1/submissions/{id}/lineage?planted=query", scene.url());
+            let request = client.get(url).bearer_auth("planted-token");
+            let response = request.header("x-request-id", "planted-id").send().await.unwrap();
+            assert_eq!(response.status(), 401);
+        }
+    };
+    tokio::runtime::Runtime::new().unwrap().block_on(flood);
+    let [admin, cara, lab, zenobia] =
+        ["admin", "cara", "lab", "zenobia"].map(|it| json!(scene.thumbprint(it)));
+    let Scene { service, directory: _directory, .. } = released.scene;
+    assert_eq!(service.stop().0, DONE);
+
+    let stream = fs::read_to_string(file).unwrap();
+    let secret = invitation.rsplit(['/', '#', '=']).next().unwrap();
+    for planted in ["zenobia", "example.org", "planted", "large.bin", secret, &released.ids[0]] {
+        assert!(!stream.to_lowercase().contains(&planted.to_lowercase()), "{planted}: {stream}");
+    }
+    let events = events_in(&stream);
+    for event in &events {
+        let number = |name: &str| event[name].as_u64().unwrap();
+        assert_eq!(number("type_uid"), number("class_uid") * 100 + number("activity_id"));
+        assert_eq!(event["metadata"]["version"], "1.3.0");
+    }
+    let only = |code| match with_code(&events, code)[..] {
+        [event] => event,
+        _ => panic!("{code}: {stream}"),
+    };
+    let enrolled = &only("key-enrolled")["user"];
+    assert_eq!((&enrolled["uid"], &enrolled["groups"]), (&zenobia, &json!([{ "name": "legal" }])));
+    assert_eq!(only("key-revoked")["user"]["uid"], zenobia);
+    let setting = only("setting-changed");
+    assert_eq!(setting["entity"]["name"], "allows-originals");
+    assert_eq!(setting["entity"]["data"], json!({ "program": "pilot", "value": false }));
+    assert!(setting["actor"]["user"]["uid"] == admin && setting["unmapped"]["log_entry"].is_u64());
+    let forbidden = with_code(&events, "forbidden");
+    let refused = forbidden.iter().find(|it| it["actor"]["user"]["uid"] == cara).unwrap();
+    assert_eq!(refused["api"]["operation"], "PUT /api/v1/programs/{name}/originals");
+    let exports = with_code(&events, "export").into_iter();
+    let exports =
+        exports.map(|it| format!("{} {}", it["api"]["operation"], it["actor"]["user"]["uid"]));
+    let expected =
+        [format!("\"export audit-pack\" {zenobia}"), format!("\"export release\" {lab}")];
+    assert_eq!(BTreeSet::from_iter(exports), BTreeSet::from(expected));
+    let mut flood = with_code(&events, "unauthenticated");
+    flood.retain(|it| it["unmapped"]["operation"] == "GET /api/v1/submissions/{id}/lineage");
+    let counts = Vec::from_iter(flood.iter().map(|it| it["count"].as_u64().unwrap_or(1)));
+    // The flood may span two windows.
+    assert!(counts.iter().sum::<u64>() == 25 && counts.len() <= 22, "{counts:?}");
+}
+
+#[test]
+fn events_go_to_standard_error_by_default_and_an_unusable_file_stops_the_start() {
+    let scene = Scene::new();
+    scene.enroll("ada", &scene.invite(&["auditor"]));
+    let ada = scene.thumbprint("ada");
+    crate::cli::takedown::until("the enrollment is reported", || {
+        let log = scene.service.operators_log();
+        let events = events_in(log.rsplit_once('\n')?.0);
+        with_code(&events, "key-enrolled").iter().any(|it| it["user"]["uid"] == ada).then_some(())
+    });
+    let (data, file) = (scene.at("other"), scene.path("missing/events.jsonl"));
+    let serve = ["serve", "--data", &data, "--listen", "127.0.0.1:0", "--security-events"];
+    attestry(&[&serve[..], &[text(&file)]].concat())
+        .exits(USAGE)
+        .says("cannot write security events");
+}
