@@ -29,10 +29,13 @@ pub struct Arguments {
 
 pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> {
     let (address, to) = (arguments.storage.address()?, arguments.storage.backends()?);
-    if address.is_none() && !to.has_remote_vault() && !to.has_remote_guard() && to.has_default_kek()
-    {
+    let has_store = address.is_some()
+        || to.has_remote_vault()
+        || to.has_remote_guard()
+        || !to.has_default_kek();
+    if !has_store && !to.has_signing_keys() {
         return Err(Failure::usage(
-            "specify a target: --database URL, --vault s3://…, --guard s3://… or --kek URL",
+            "specify a target: --database URL, --vault s3://…, --guard s3://…, --kek URL or --signing-keys URL",
         ));
     }
     if arguments.from_guard.is_some() && !to.has_remote_guard() {
@@ -51,6 +54,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         print_database(address, migrated, output);
     }
     print_others(&storage, &moved, output);
+    if to.has_signing_keys() {
+        block_on(attestry_app::signing_keys::migrate(&storage, &to))?;
+        output.good("the signing keys are now in the key service, and the data directory has only their public keys");
+        output.line("  Earlier backups, disk snapshots and other nodes still have the private keys. Make a new backup now.");
+    }
     output.line("Start the service with the same options, and keep the data directory.");
     let database = moved.database.as_ref();
     output.json(&json!({
@@ -65,6 +73,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         "vault_objects": moved.vault.as_ref().map(|(objects, _)| objects),
         "guard_records": moved.guard,
         "root_key_moved": moved.kek.is_some(),
+        "signing_keys_moved": to.has_signing_keys(),
     }));
     Ok(ExitCode::SUCCESS)
 }

@@ -14,7 +14,7 @@ use attestry_app::{
 };
 use attestry_log::guard::GuardError;
 use attestry_platform::{clock::SystemClock, settings};
-use attestry_remote::{RemoteError, Token, Transit, TransitSettings};
+use attestry_remote::{RemoteError, SigningKeys, SigningSettings, Token, Transit, TransitSettings};
 use attestry_store::postgres::{Address, PostgresError};
 use zeroize::Zeroizing;
 
@@ -76,6 +76,19 @@ pub struct StorageArguments {
     /// erasure. Erased content stays recoverable for as long.
     #[arg(long, value_name = "DAYS", default_value_t = 0, value_parser = clap::value_parser!(u8).range(0..=35))]
     kek_trim_delay: u8,
+    /// The log's signing keys in Vault or OpenBao Transit, as https://HOST/v1/MOUNT/keys/NAME. They are NAME-note,
+    /// NAME-receipt and NAME-service. Default: files in the data directory.
+    #[arg(long, value_name = "URL", requires = "signing_keys_token_file")]
+    signing_keys: Option<String>,
+    /// File with the token for the signing keys, read again for each request.
+    #[arg(long, value_name = "FILE", requires = "signing_keys")]
+    signing_keys_token_file: Option<PathBuf>,
+    /// Certificate authorities (PEM) to trust for the signing keys' server, besides the system's.
+    #[arg(long, value_name = "FILE", requires = "signing_keys")]
+    signing_keys_ca_file: Option<PathBuf>,
+    /// Namespace of the signing keys' Transit mount.
+    #[arg(long, value_name = "NAME", requires = "signing_keys")]
+    signing_keys_namespace: Option<String>,
 }
 
 impl StorageArguments {
@@ -131,8 +144,15 @@ impl StorageArguments {
     /// The vault, the guard, the replica and the root key that were named, without a database. No request is sent.
     pub fn backends(&self) -> Result<Backends, Failure> {
         let (vault, guard) = (self.vault.as_deref(), self.guard.as_deref().and_then(as_url));
+        let signing = self.signing_keys.clone().zip(self.signing_keys_token_file.clone());
+        let signing = signing.map(|(url, token_file)| {
+            let (ca_file, namespace) =
+                (self.signing_keys_ca_file.clone(), self.signing_keys_namespace.clone());
+            SigningKeys::new(SigningSettings { url, token_file, ca_file, namespace })
+        });
+        let signing = signing.transpose().map_err(Failure::usage)?;
         Backends::new(vault, guard, self.kek()?, self.s3_instance_credentials)
-            .map(|backends| backends.with_replica(self.replica()))
+            .map(|backends| backends.with_replica(self.replica()).with_signing_keys(signing))
             .map_err(Failure::usage)
     }
 

@@ -27,6 +27,7 @@ pub struct Backends {
     pub(super) vault: Option<Bucket>,
     pub(super) guard: Option<Bucket>,
     pub(super) kek: Option<Kek>,
+    pub(super) signing_keys: Option<Arc<attestry_remote::SigningKeys>>,
     pub(super) replica: Setting,
     pub(super) new_log_format: Option<FormatVersion>,
     /// Whether a start must fail instead of creating a log.

@@ -312,8 +312,12 @@ async fn remembered(
 }
 
 fn log_keys(storage: &Storage, size: u64, findings: &mut Findings) -> LogKeys {
-    let mut read = |name: &'static str| match file::read(&storage.data.join(name)) {
-        Ok(signer) => Some(signer.public_key()),
+    let public_key = |path: &std::path::Path| match attestry_platform::keys::external::read(path) {
+        Some(key) => Ok(key),
+        None => file::read(path).map(|signer| signer.public_key()),
+    };
+    let mut read = |name: &'static str| match public_key(&storage.data.join(name)) {
+        Ok(key) => Some(key),
         Err(error) => {
             if size > 0 {
                 findings.report(Place::whole(name), error);

@@ -110,6 +110,25 @@ impl Stores {
         checked.unwrap_or_else(|error| Verdict::Failed.because(error, next_step))
     }
 
+    /// Checks that the log's signing keys are where the options say, and that a key service signs with them.
+    pub async fn signing_keys(&self) -> Finding {
+        let Ok(signers) = LogSigners::read(&self.storage.log_keys()) else {
+            return Verdict::Off
+                .because("not checked, because there are none", "See the check `disk`.");
+        };
+        match (self.backends.check_signers(&signers).await, &self.backends.signing_keys) {
+            (Err(error), _) => {
+                Verdict::Failed.because(error, "Check --signing-keys, and the key service's token.")
+            }
+            (Ok(true), _) => Verdict::Warning.because(
+                "they can be exported from the key service",
+                "Replace them; see docs/operations/lost-or-stolen-keys.md.",
+            ),
+            (Ok(false), Some(keys)) => Finding::ok(format_args!("{keys} signs with them")),
+            (Ok(false), None) => Finding::ok("they are in files in the data directory"),
+        }
+    }
+
     async fn replica(&self) -> Checked {
         let (storage, backends) = (&self.storage, &self.backends);
         backends.replica.check(storage, self.address.is_none())?;

@@ -23,6 +23,8 @@ pub mod relocate;
 #[doc(hidden)]
 pub mod replica;
 pub mod restore;
+#[doc(hidden)]
+pub mod signing_keys;
 mod sqlite_files;
 mod stores;
 mod upkeep;
@@ -176,6 +178,7 @@ impl Application {
             office.map(|program| OfficeProgram::open(program, &storage.data)).transpose()?;
         let database = backends.database().map(|database| database.name().to_owned());
         if is_empty {
+            Box::pin(backends.adopt_signing_keys(storage)).await.map_err(start_error)?;
             record(storage, &backends, database.as_deref())?;
             backends.claim(storage).await?;
         }
@@ -224,6 +227,10 @@ impl Application {
                 LogSigners::create(&storage.log_keys(), &*entropy)?
             }
         };
+        if Box::pin(backends.check_signers(&signers)).await.map_err(start_error)? {
+            tracing::warn!("the log's signing keys can be exported from the key service");
+        }
+        let signers = backends.connect_signers(signers).map_err(start_error)?;
         let guard = backends.guard(storage, &origin)?;
         if ledger.head().await?.is_none() {
             first_start::begin(storage, &*guard)?;

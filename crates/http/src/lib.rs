@@ -140,7 +140,7 @@ pub fn router_beside(
             SetRequestIdLayer::new(request_id.clone(), MakeRequestUuid),
             PropagateRequestIdLayer::new(request_id),
             SetResponseHeaderLayer::if_not_present(header::X_CONTENT_TYPE_OPTIONS, nosniff),
-            SetResponseHeaderLayer::overriding(header::DATE, |_: &Response| current_date()),
+            SetResponseHeaderLayer::overriding(header::DATE, current_date),
             DefaultBodyLimit::max(auth::BODY_BYTES_MAX),
             CatchPanicLayer::custom(panicked),
             middleware::from_fn_with_state(Arc::clone(&front), front::admit),
@@ -149,7 +149,7 @@ pub fn router_beside(
 }
 
 /// Clients check their clock against this header. The server's own is cached until the next second, however far the clock goes back.
-fn current_date() -> Option<HeaderValue> {
+fn current_date<B>(_: &axum::http::Response<B>) -> Option<HeaderValue> {
     use attestry_platform::clock::{Clock as _, SystemClock};
     SystemClock.now().format("%a, %d %b %Y %H:%M:%S GMT").to_string().try_into().ok()
 }

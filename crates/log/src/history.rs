@@ -12,6 +12,7 @@ use std::{
     time::Duration,
 };
 
+use attestry_platform::keys::SignError;
 use attestry_proof::{
     log::{tile::consistency_tiles, tree::verify_consistency},
     size::{LeafIndex, TreeSize},
@@ -30,6 +31,9 @@ use super::{
 
 /// How long a new connection to a known database server waits for the guard.
 const OPTIONAL_READ_MAX: Duration = Duration::from_secs(1);
+
+/// What is signed to test a key. No checkpoint, receipt or statement has this form.
+const PROBE: &[u8] = b"attestry/probe/v1";
 
 /// Why a process can no longer answer for its ledger. Nothing may be served then.
 #[doc(hidden)]
@@ -68,14 +72,35 @@ pub(super) struct History {
     recorded: tokio::sync::Mutex<Option<Head>>,
     /// Whether the last call of the guard failed.
     is_guard_failing: AtomicBool,
+    /// Whether the last signature of a head failed.
+    is_signer_failing: AtomicBool,
     /// Set once this process and the ledger have diverged.
     divergence: OnceLock<Divergence>,
     /// Held by the thread that probes the guard, so that a guard that hangs ties up only one.
     probing: Arc<tokio::sync::Mutex<()>>,
 }
 
+impl History {
+    pub(super) fn note_signer(&self, works: bool) {
+        self.is_signer_failing.store(!works, Ordering::Relaxed);
+    }
+}
+
 #[doc(hidden)]
 impl Log {
+    /// Checks that each key in a key service signs.
+    ///
+    /// # Errors
+    /// What the key service reported.
+    pub async fn probe_signers(&self) -> Result<(), SignError> {
+        for (_, signer) in self.shared.signers.named() {
+            if signer.is_external() {
+                signer.sign_async(PROBE).await?;
+            }
+        }
+        Ok(())
+    }
+
     /// Acknowledges and publishes a head that the ledger holds, whichever node committed it.
     ///
     /// # Errors
@@ -136,11 +161,13 @@ impl Log {
     /// [`Log::reconcile`] should then be called regularly.
     #[must_use]
     pub fn may_lag(&self) -> bool {
-        self.shared.guard.is_shared() || self.shared.ledger.replica().is_some()
+        self.shared.guard.is_shared()
+            || self.shared.ledger.replica().is_some()
+            || self.shared.signers.receipt.is_external()
     }
 
-    /// Checks the ledger against a shared guard's present head, and acknowledges a batch that an outage of the guard or
-    /// the replica left unacknowledged.
+    /// Checks the ledger against a shared guard's present head, and acknowledges a batch that an outage of the guard,
+    /// the replica or the key service left unacknowledged.
     ///
     /// # Errors
     /// As [`Log::follow`].
@@ -182,13 +209,16 @@ impl Shared {
         Ok(())
     }
 
-    /// After a failure, nothing more is committed until the guard and the replica answer again.
+    /// After a failure, nothing more is committed until the guard, the replica and the key service answer again.
     pub(super) async fn require_guard(&self) -> Result<(), LogError> {
         if let Some(replica) = self.ledger.replica() {
             replica.require_available()?;
         }
         if self.history.is_guard_failing.load(Ordering::Relaxed) {
             self.ask_guard(|guard| guard.read()).await?;
+        }
+        if self.history.is_signer_failing.load(Ordering::Relaxed) {
+            self.signers.receipt.sign_async(PROBE).await?;
         }
         Ok(())
     }

@@ -282,13 +282,18 @@ impl Shared {
         self.advance_guard(head, base).await?;
         self.refuse_if_stopped()?;
         metrics::counter!("attestry_guard_writes_total").increment(1);
-        Ok(self.sign(head)?)
+        self.sign(head)
     }
 
     /// Signs a head that the guard covers.
-    fn sign(&self, head: Head) -> Result<Arc<Acknowledged>, Stopped> {
-        let signature = sign_root(&self.signers, &self.origin, head)
-            .map_err(|error| self.stop(Stopped::Signer(error.to_string())))?;
+    /// An outage of a key service leaves the head for [`Log::reconcile`].
+    fn sign(&self, head: Head) -> Result<Arc<Acknowledged>, LogError> {
+        let signed = sign_root(&self.signers, &self.origin, head);
+        self.history.note_signer(signed.is_ok());
+        let signature = signed.map_err(|error| match self.signers.receipt.is_external() {
+            true => LogError::Sign(error),
+            false => self.stop(Stopped::Signer(error.to_string())).into(),
+        })?;
         let acknowledged = Arc::new(Acknowledged { head, signature: Arc::new(signature) });
         let mut newest =
             self.acknowledged.write().unwrap_or_else(std::sync::PoisonError::into_inner);

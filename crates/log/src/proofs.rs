@@ -81,7 +81,9 @@ impl Log {
             .map_err(|_| StoreError::Corrupt { what: "batch", place: batch.size.0 })?;
         Ok((
             batch.size,
-            publisher::sign(&self.shared, Head { size: batch.size, root: batch.root })?.note,
+            publisher::sign_async(&self.shared, Head { size: batch.size, root: batch.root })
+                .await?
+                .note,
             path,
         ))
     }

@@ -34,6 +34,23 @@ pub struct Published {
 
 /// Signs a head as a checkpoint.
 pub(super) fn sign(shared: &Shared, head: Head) -> Result<Published, SignError> {
+    let (message, finish) = prepare(shared, head)?;
+    finish(shared.signers.note.sign(&message)?)
+}
+
+/// The same, so that a key service can sign it together with others.
+pub(super) async fn sign_async(shared: &Shared, head: Head) -> Result<Published, SignError> {
+    let (message, finish) = prepare(shared, head)?;
+    finish(shared.signers.note.sign_async(&message).await?)
+}
+
+type Prepared<F> = Result<(Vec<u8>, F), SignError>;
+
+/// The message to sign, and what makes a checkpoint of its signature.
+fn prepare(
+    shared: &Shared,
+    head: Head,
+) -> Prepared<impl FnOnce([u8; 64]) -> Result<Published, SignError>> {
     let impossible = |reason: String| SignError { reason };
     // A size from before a succession keeps the origin that it had.
     let origin = shared.lineage.origin_at(&shared.origin, head.size.0);
@@ -42,10 +59,11 @@ pub(super) fn sign(shared: &Shared, head: Head) -> Result<Published, SignError> 
     let checkpoint =
         Checkpoint::new(origin, head.size, head.root).map_err(|e| impossible(e.to_string()))?;
     let text = checkpoint.text().map_err(|e| impossible(e.to_string()))?;
-    let signature = shared.signers.note.sign(text.to_be_signed())?;
-    let line = NoteSignature::by(&key, &signature).map_err(|e| impossible(e.to_string()))?;
-    let note = Note::new(text, vec![line]).map_err(|e| impossible(e.to_string()))?;
-    Ok(Published { head, note: note.to_bytes(), signed_at: shared.clock.now().timestamp() })
+    Ok((text.to_be_signed().to_vec(), move |signature| {
+        let line = NoteSignature::by(&key, &signature).map_err(|e| impossible(e.to_string()))?;
+        let note = Note::new(text, vec![line]).map_err(|e| impossible(e.to_string()))?;
+        Ok(Published { head, note: note.to_bytes(), signed_at: shared.clock.now().timestamp() })
+    }))
 }
 
 /// Runs until the log is dropped. `shared` owns the sender of `heads`, so a strong reference would keep the guard locked forever.

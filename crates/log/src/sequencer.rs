@@ -286,6 +286,9 @@ impl LogError {
         match self {
             Self::Stopped(reason) => Self::Stopped(reason.clone()),
             Self::NotCommitted(reason) => Self::NotCommitted(reason.clone()),
+            Self::Sign(error) => {
+                Self::Sign(attestry_platform::keys::SignError { reason: error.reason.clone() })
+            }
             other => Self::NotCommitted(other.to_string()),
         }
     }

@@ -12,6 +12,8 @@ mod s3;
 mod tests;
 mod transit;
 
+#[doc(hidden)]
+pub use self::transit::signing::{SigningKeys, SigningSettings};
 pub use self::{
     guard::BucketGuard,
     s3::{Bucket, Ownership, S3Settings},

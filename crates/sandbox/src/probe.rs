@@ -13,7 +13,7 @@ const CONTENT: &[u8] = b"probe";
 const MODE: u32 = 0o600;
 
 pub(crate) fn gaps() -> io::Result<Vec<&'static str>> {
-    let mut gaps = gaps_under(|_| drop(crate::confine_self()))?;
+    let mut gaps = gaps_under(|_| _ = crate::confine_self())?;
     gaps.extend(gaps_under(crate::confine_for_program)?);
     gaps.sort_unstable();
     gaps.dedup();

@@ -535,7 +535,7 @@ impl ServiceError {
             Self::Files(error) => matches!(error, FilesError::Engine(_)),
             Self::Vault(error) => error.is_transient(),
             Self::Log(error) => matches!(error, LogError::NotCommitted(_) | LogError::Stopped(_)),
-            error => matches!(error, Self::Journal(_)),
+            error => matches!(error, Self::Journal(_) | Self::Sign(_)),
         }
     }
 

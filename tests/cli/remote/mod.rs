@@ -3,6 +3,7 @@
 mod bucket;
 mod journeys;
 mod key;
+mod signing;
 
 use std::{fs, io, net::TcpListener};
 

@@ -126,7 +126,10 @@ pub async fn backup_with_replica(
             storage.data.display()
         )));
     }
-    let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::usage)?;
+    let signers = backends.signers(storage)?;
+    if signers.service.is_external() {
+        backends.check_signers(&signers).await?;
+    }
     backends.check(storage, true).await.map_err(Failure::usage)?;
     let working = storage.data.join(WORKING);
     make_private(&working).map_err(Failure::usage)?;

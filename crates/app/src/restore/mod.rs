@@ -18,7 +18,6 @@ use std::sync::Arc;
 
 use attestry_client::failure::{Failure, REFUSED};
 use attestry_log::guard::{DirectoryLock, Guard, GuardError};
-use attestry_platform::keys::LogSigners;
 use attestry_proof::payload::succession::Succession;
 use attestry_service::recovery::Recovered;
 use attestry_store::postgres::{Address, Contents, Database};
@@ -94,7 +93,7 @@ pub async fn restore_with_replica(
         }
         (_, found) => in_place(request, backends, found).await?,
     };
-    let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::usage)?;
+    let signers = backends.signers(storage)?;
     let is_sqlite = backends.database().is_none();
     let stores = Stores::open(storage, backends.take_database()).await;
     let mut stores = stores.map_err(Failure::service)?;
@@ -146,7 +145,7 @@ async fn in_place(
         return Err(nothing());
     }
     backends.check_locations(storage, true).map_err(Failure::usage)?;
-    let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::usage)?;
+    let signers = backends.signers(storage)?;
     // New keys may have been installed before the buckets were transferred to them.
     if found.as_ref().is_none_or(|it| it.successor.is_none()) {
         stores::require_own_buckets(&backends, &signers, Vec::new).await?;

@@ -101,6 +101,7 @@ impl Backup {
         let (keys, _) = open(keys_from, BucketRole::BackupKeys, backends)?;
         let target = Place::directory(&storage.data)?;
         let (manifest, signers) = fetch_keys(storage, (&source, &keys, &target), id).await?;
+        let signers = backends.connect_signers(signers)?;
         for file in FILES {
             let name = in_backup(id, file);
             let required =

@@ -80,7 +80,7 @@ pub(super) async fn run(
     progress: &mut Progress,
 ) -> Result<Restored, Failure> {
     let (storage, ledger) = (request.storage, FullLedger::new(stores.ledger()));
-    let signers = LogSigners::read(&storage.log_keys()).map_err(Failure::usage)?;
+    let signers = backends.signers(storage)?;
     let first = origin(&*ledger, None).await.map_err(Failure::refused)?;
     let before = lineage::read(&*ledger).await.map_err(Failure::refused)?;
     let (current, backup) = (before.current(&first), progress.backup.clone());
@@ -147,7 +147,7 @@ pub(super) async fn run(
         ledger.append_batch(batch, now.timestamp_millis(), &entries).await.map_err(unfinished)?;
     }
     new_keys::install(storage).map_err(unfinished)?;
-    let signers = LogSigners::read(&storage.log_keys()).map_err(unfinished)?;
+    let signers = backends.signers(storage).map_err(unfinished)?;
     if lineage::read(&*ledger)
         .await
         .map_err(unfinished)?

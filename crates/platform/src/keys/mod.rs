@@ -4,11 +4,13 @@
 //! signs statements. They are never the same key, so that no signature can be mistaken for another
 //! kind.
 
+#[doc(hidden)]
+pub mod external;
 pub mod file;
 pub mod passphrase;
 pub mod protected;
 
-use std::{path::Path, sync::Arc};
+use std::{path::Path, pin::Pin, sync::Arc};
 
 use attestry_proof::{
     hash::Hash,
@@ -40,7 +42,24 @@ pub trait Signer: Send + Sync {
     /// # Errors
     /// [`SignError`] when the key cannot be used now.
     fn sign(&self, message: &[u8]) -> Result<[u8; SIGNATURE_BYTES], SignError>;
+
+    /// As [`Self::sign`], without blocking a thread, so that a key service can get many messages in one request.
+    #[doc(hidden)]
+    fn sign_async<'a>(&'a self, message: &'a [u8]) -> Signing<'a> {
+        Box::pin(std::future::ready(self.sign(message)))
+    }
+
+    /// Whether the key is in a key service. A failure to sign is then an outage, which can end.
+    #[doc(hidden)]
+    fn is_external(&self) -> bool {
+        false
+    }
 }
+
+/// A signature that is being made.
+#[doc(hidden)]
+pub type Signing<'a> =
+    Pin<Box<dyn Future<Output = Result<[u8; SIGNATURE_BYTES], SignError>> + Send + 'a>>;
 
 /// A key in this process's memory; wiped when dropped.
 pub struct LocalSigner {
@@ -105,7 +124,7 @@ impl LogSigners {
     /// # Errors
     /// [`KeyFileError`] when a file cannot be read, made or trusted.
     pub fn create(directory: &Path, entropy: &dyn Entropy) -> Result<Self, KeyFileError> {
-        Self::each(|name| read_or_create(&directory.join(name), entropy))
+        Self::each(directory, |path| read_or_create(path, entropy))
     }
 
     /// Reads the keys of a log that has entries. A missing key is never replaced by another: what
@@ -114,7 +133,7 @@ impl LogSigners {
     /// # Errors
     /// [`KeyFileError`] when a file cannot be read or trusted.
     pub fn read(directory: &Path) -> Result<Self, KeyFileError> {
-        Self::each(|name| read_log_key(&directory.join(name)))
+        Self::each(directory, read_log_key)
     }
 
     /// Whether a log was begun with these keys.
@@ -132,14 +151,26 @@ impl LogSigners {
         file::mark(&directory.join(IN_USE))
     }
 
+    /// Each key with its name, which is also that of its file.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn named(&self) -> [(&'static str, &Arc<dyn Signer>); 3] {
+        let [note, receipt, service] = external::NAMES;
+        [(note, &self.note), (receipt, &self.receipt), (service, &self.service)]
+    }
+
     fn each(
-        open: impl Fn(&str) -> Result<LocalSigner, KeyFileError>,
+        directory: &Path,
+        open: impl Fn(&Path) -> Result<LocalSigner, KeyFileError>,
     ) -> Result<Self, KeyFileError> {
-        Ok(Self {
-            note: Arc::new(open("note.pem")?),
-            receipt: Arc::new(open("receipt.pem")?),
-            service: Arc::new(open("service.pem")?),
-        })
+        let [note, receipt, service] = external::NAMES.map(|name| {
+            let path = external::path_of(directory, name);
+            Ok::<Arc<dyn Signer>, KeyFileError>(match external::read(&path) {
+                Some(key) => Arc::new(external::Unconnected(key)),
+                None => Arc::new(open(&path)?),
+            })
+        });
+        Ok(Self { note: note?, receipt: receipt?, service: service? })
     }
 }
 

@@ -90,6 +90,8 @@ pub(super) struct KeyClient {
     pub path: String,
     mount_url: String,
     name: String,
+    /// The option that named the key, for messages.
+    option: &'static str,
     namespace: Option<HeaderValue>,
     token: Token,
     http: Client,
@@ -97,25 +99,25 @@ pub(super) struct KeyClient {
 
 impl KeyClient {
     pub fn new(
+        option: &'static str,
         endpoint: &Endpoint,
         token: Token,
         namespace: Option<&str>,
     ) -> Result<Self, RemoteError> {
         if endpoint.is_exposed() {
-            return Err(RemoteError::Unsuitable(
-                "--kek uses plain http beyond this machine, which would expose the root key; use https"
-                    .to_owned(),
-            ));
+            return Err(RemoteError::Unsuitable(format!(
+                "{option} uses plain http beyond this machine, which would expose its secrets; use https"
+            )));
         }
         let url = endpoint.url.as_str().trim_end_matches('/');
         let path = endpoint.url.path().trim_end_matches('/').split_once("/v1/").map(|(_, it)| it);
         let key = url.rsplit_once("/keys/").filter(|(_, name)| !name.contains('/'));
         let (Some(path), Some((mount_url, name))) = (path.filter(|it| it.contains("/keys/")), key)
         else {
-            return Err(RemoteError::Unsuitable(
-                "--kek is invalid: expected a directory or https://HOST/v1/MOUNT/keys/NAME"
-                    .to_owned(),
-            ));
+            let or_directory = if option == super::OPTION { "a directory or " } else { "" };
+            return Err(RemoteError::Unsuitable(format!(
+                "{option} is invalid: expected {or_directory}https://HOST/v1/MOUNT/keys/NAME"
+            )));
         };
         token.header()?;
         Ok(Self {
@@ -124,7 +126,10 @@ impl KeyClient {
                 .map_or_else(|| path.to_owned(), |it| format!("{}/{path}", it.trim_matches('/'))),
             mount_url: mount_url.to_owned(),
             name: name.to_owned(),
-            namespace: namespace.map(|it| header_value("--kek-namespace", it)).transpose()?,
+            option,
+            namespace: namespace
+                .map(|it| header_value(&format!("{option}-namespace"), it))
+                .transpose()?,
             token,
             http: endpoint.client(ANSWER_MAX)?,
         })
@@ -135,7 +140,12 @@ impl KeyClient {
         self.data(&self.send(&self.url, None).await?)
     }
 
-    /// `encrypt` or `decrypt`.
+    /// The mount's public key for imports.
+    pub async fn wrapping_key<T: DeserializeOwned>(&self) -> Result<T, Failure> {
+        self.data(&self.send(&format!("{}/wrapping_key", self.mount_url), None).await?)
+    }
+
+    /// `encrypt`, `decrypt` or `sign`.
     pub async fn apply<T: DeserializeOwned>(
         &self,
         operation: &str,
@@ -145,7 +155,7 @@ impl KeyClient {
         self.data(&self.send(&url, Some(body)).await?)
     }
 
-    /// `rotate`, `config` or `trim`.
+    /// `rotate`, `config`, `trim` or `import`.
     pub async fn change(&self, operation: &str, body: &Value) -> Result<(), Failure> {
         self.send(&format!("{}/{operation}", self.url), Some(body)).await.map(drop)
     }
@@ -158,8 +168,10 @@ impl KeyClient {
 
     pub fn not_transit(&self) -> RemoteError {
         RemoteError::Unsuitable(format!(
-            "{} does not answer like a Transit encryption key; check --kek",
-            self.url
+            "{} does not answer like a Transit {} key; check {}",
+            self.url,
+            if self.option == super::OPTION { "encryption" } else { "signing" },
+            self.option
         ))
     }
 
@@ -177,10 +189,11 @@ impl KeyClient {
                     (None, outbound::reasons(&error.without_url()))
                 }
             };
+            let option = self.option;
             let advice = match status.map(|status| status.as_u16()) {
                 Some(400) => return Err(Failure::Rejected(reason)),
-                Some(401 | 403) => "check the token and its policy",
-                Some(404) => "check --kek and --kek-namespace, or create the key",
+                Some(401 | 403) => "check the token and its policy".to_owned(),
+                Some(404) => format!("check {option} and {option}-namespace, or create the key"),
                 None | Some(412 | 429 | 500..) => match pauses.next() {
                     Some(pause) => {
                         tokio::time::sleep(pause).await;
@@ -191,7 +204,7 @@ impl KeyClient {
                         return Err(RemoteError::Unreachable(reason).into());
                     }
                 },
-                Some(_) => "check --kek",
+                Some(_) => format!("check {option}"),
             };
             let reason = format!("the key service refused {url} ({reason}); {advice}");
             return Err(RemoteError::Unsuitable(reason).into());

@@ -1,6 +1,8 @@
 //! The key-encryption key in the Transit engine of Vault or OpenBao. An epoch is a version of one Transit key.
 
 mod client;
+mod import;
+pub(crate) mod signing;
 
 use std::{
     collections::BTreeMap,
@@ -22,6 +24,7 @@ pub use self::client::Token;
 use self::client::{Failure, KeyClient};
 use crate::{RemoteError, endpoint::Endpoint};
 
+const OPTION: &str = "--kek";
 const WRAP_LABEL: &[u8] = b"attestry/transit/v1";
 /// The key types that authenticate associated data, with 256 bits.
 const KEY_TYPES: [&str; 3] = ["aes256-gcm96", "chacha20-poly1305", "xchacha20-poly1305"];
@@ -87,9 +90,9 @@ impl Transit {
     /// # Errors
     /// [`RemoteError::Unsuitable`].
     pub fn new(settings: TransitSettings<'_>, clock: Arc<dyn Clock>) -> Result<Self, RemoteError> {
-        let endpoint = Endpoint::parse("--kek", settings.url, settings.ca_file)?;
+        let endpoint = Endpoint::parse(OPTION, settings.url, settings.ca_file)?;
         Ok(Self {
-            client: KeyClient::new(&endpoint, settings.token, settings.namespace)?,
+            client: KeyClient::new(OPTION, &endpoint, settings.token, settings.namespace)?,
             clock,
             trim_delay_s: i64::from(settings.trim_delay_days) * DAY_S,
             created: Mutex::default(),

@@ -50,6 +50,7 @@ impl AuditService {
                 kernel.vault.probe_objects(with_write.then(filler)).await.map_err(reason)
             }
             Dependency::KeyService => {
+                kernel.log.probe_signers().await.map_err(reason)?;
                 kernel.vault.probe_key_service(with_write).await.map_err(reason)
             }
             Dependency::Replica => {

@@ -30,6 +30,7 @@ impl Outage for ServiceError {
             }
             Self::Files(error) => error.is_unavailable().then_some(Dependency::Database),
             Self::Journal(JournalError::Io { .. }) => Some(Dependency::Guard),
+            Self::Sign(_) => Some(Dependency::KeyService),
             Self::Vault(error) => Dependency::behind_vault(error),
             _ => None,
         }

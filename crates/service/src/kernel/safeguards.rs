@@ -148,15 +148,18 @@ impl Kernel {
         let mut events = Vec::new();
         for (at, (candidate, _)) in entries.iter().enumerate() {
             let own = candidate.effects.iter().filter_map(super::security::Event::of_effect);
-            events.extend(own.map(|event| (at, event)));
+            events.extend(own.map(|event| (at, candidate.issued_at, candidate.leaf_hash, event)));
         }
         let candidates = entries.into_iter().map(|(candidate, _)| candidate).collect();
         let logged = self.log.append_all(candidates).await;
-        for (at, event) in events {
-            if let Some(entry) =
-                logged.as_ref().ok().and_then(|it| it.get(at)).filter(|it| it.appended)
-            {
-                self.report(event, Some(entry.index));
+        for (at, issued_at, leaf, event) in events {
+            let index = match &logged {
+                Ok(all) => all.get(at).filter(|it| it.appended).map(|it| it.index),
+                // An outage can fail the call after the entry is committed.
+                Err(_) => self.ledger.find_statement(issued_at, leaf).await.ok().flatten(),
+            };
+            if index.is_some() {
+                self.report(event, index);
             }
         }
         if !refusals.is_empty()

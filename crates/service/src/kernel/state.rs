@@ -62,8 +62,20 @@ impl Kernel {
         if content_type.is_sealed() {
             return self.sealed_entry(subject, under, &bytes, changes).await;
         }
+        self.signed(issued_at, (content_type, subject), bytes, changes).await
+    }
+
+    async fn signed(
+        &self,
+        issued_at: i64,
+        about: (ContentType, Subject),
+        bytes: Vec<u8>,
+        changes: Changes,
+    ) -> Result<Candidate, ServiceError> {
         let signer = &*self.log.signers().service;
-        signed(signer, self.log.origin(), issued_at, (content_type, subject), bytes, changes)
+        let (message, finish) =
+            prepare(signer, self.log.origin(), issued_at, about, bytes, changes)?;
+        Ok(finish(signer.sign_async(&message).await?))
     }
 
     /// Signs a payload now, and encrypts it with the key of `under`.
@@ -74,9 +86,8 @@ impl Kernel {
         bytes: &[u8],
         changes: Changes,
     ) -> Result<Candidate, ServiceError> {
-        let (signer, about) = (&*self.log.signers().service, (ContentType::Sealed, subject));
-        let mut candidate =
-            signed(signer, self.log.origin(), self.now(), about, bytes.to_vec(), changes)?;
+        let about = (ContentType::Sealed, subject);
+        let mut candidate = self.signed(self.now(), about, bytes.to_vec(), changes).await?;
         let key = self.vault.submission_key(under).await?;
         let body = self.vault.seal_payload(&key, under, &candidate.payload_digest, bytes)?;
         candidate.payload = StoredPayload::Sealed { under: Some(under), body };
@@ -102,35 +113,38 @@ pub fn state(
     payload: &Payload,
     changes: (Vec<Precondition>, Vec<Effect>),
 ) -> Result<Candidate, ServiceError> {
-    signed(signer, origin, issued_at, about, payload.to_bytes(), changes)
+    let (message, finish) = prepare(signer, origin, issued_at, about, payload.to_bytes(), changes)?;
+    Ok(finish(signer.sign(&message)?))
 }
 
-fn signed(
+/// The message to sign, and what makes an entry of its signature.
+fn prepare(
     signer: &dyn Signer,
     origin: &str,
     issued_at: i64,
     (content_type, subject): (ContentType, Subject),
     bytes: Vec<u8>,
     (preconditions, effects): Changes,
-) -> Result<Candidate, ServiceError> {
+) -> Result<(Vec<u8>, impl FnOnce([u8; 64]) -> Candidate + use<>), ServiceError> {
     let payload_digest = Hash::of(&bytes);
     let issuer = signer.public_key().thumbprint();
     let audience = origin.to_owned();
     let header =
         Header { algorithm: Algorithm::EdDsa, issuer, subject, audience, issued_at, content_type };
     let unsigned = UnsignedStatement::new(header, payload_digest)?;
-    let signature = signer.sign(&unsigned.to_be_signed())?;
-    let statement = unsigned.attach(signature);
-    Ok(Candidate {
-        entry: statement.entry_bytes(),
-        leaf_hash: statement.leaf_hash(),
-        issued_at,
-        subject,
-        issuer,
-        content_type: content_type.as_str(),
-        payload_digest,
-        payload: StoredPayload::Public(bytes),
-        preconditions,
-        effects,
-    })
+    Ok((unsigned.to_be_signed(), move |signature| {
+        let statement = unsigned.attach(signature);
+        Candidate {
+            entry: statement.entry_bytes(),
+            leaf_hash: statement.leaf_hash(),
+            issued_at,
+            subject,
+            issuer,
+            content_type: content_type.as_str(),
+            payload_digest,
+            payload: StoredPayload::Public(bytes),
+            preconditions,
+            effects,
+        }
+    }))
 }

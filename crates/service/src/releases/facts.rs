@@ -101,22 +101,28 @@ impl ReleasesService {
     ) -> Result<Attestations, ServiceError> {
         let newest = self.newest_shown(submission).await?;
         let signers = newest.iter().map(|it| Thumbprint(it.entry.issuer)).collect();
-        let (consent, mut sequence) = (consent_in(&newest), Vec::new());
+        let (consent, mut unsigned) = (consent_in(&newest), Vec::new());
         for Shown { entry, payload, signature } in newest {
             let facts = Facts::of(&payload).filter(|_| entry.index.0 < snapshot.head.size.0);
             let Some(facts) = facts else { continue };
             let joint = signature.as_deref().and_then(JointSignature::from_bytes);
-            let by_contractor = signature.and_then(|it| it.try_into().ok());
+            let by_contractor: Option<[u8; 64]> = signature.and_then(|it| it.try_into().ok());
             let (statement, attachments) = self.proofs_of(&entry, snapshot, false).await?;
-            let message = facts.to_be_signed(statement.leaf_hash());
-            // Verifiers of earlier releases do not know joint signatures, and rely on this one.
-            let by_service = by_contractor
-                .is_none()
-                .then(|| self.kernel.log.signers().service.sign(&message))
-                .transpose()?;
-            let facts = Some(SignedFacts { facts, by_contractor, by_service });
-            sequence.push(FactsAttachments { facts, joint }.encode_with(&statement, &attachments)?);
+            unsigned.push(async move {
+                // Verifiers of earlier releases do not know joint signatures, and rely on this one.
+                let mut by_service = None;
+                if by_contractor.is_none() {
+                    let message = facts.to_be_signed(statement.leaf_hash());
+                    by_service =
+                        Some(self.kernel.log.signers().service.sign_async(&message).await?);
+                }
+                let facts = Some(SignedFacts { facts, by_contractor, by_service });
+                Ok::<_, ServiceError>(
+                    FactsAttachments { facts, joint }.encode_with(&statement, &attachments)?,
+                )
+            });
         }
+        let sequence = futures_util::future::try_join_all(unsigned).await?;
         Ok(Attestations { statements: sequence, signers, consent })
     }
 

@@ -45,6 +45,7 @@ pub(super) enum Check {
     SingleSignOn,
     Postgres(super::postgres::PostgresCheck),
     Store(Dependency),
+    SigningKeys,
     Backups,
 }
 
@@ -62,7 +63,10 @@ impl Check {
             Self::Mail,
             Self::SingleSignOn,
         ];
-        parts.into_iter().chain(Dependency::ALL.map(Self::Store)).chain([Self::Backups])
+        parts
+            .into_iter()
+            .chain(Dependency::ALL.map(Self::Store))
+            .chain([Self::SigningKeys, Self::Backups])
     }
 
     pub(super) const fn name(self) -> &'static str {
@@ -79,6 +83,7 @@ impl Check {
             Self::SingleSignOn => "single-sign-on",
             Self::Postgres(check) => check.name(),
             Self::Store(dependency) => dependency.label(),
+            Self::SigningKeys => "signing-keys",
             Self::Backups => "backups",
         }
     }
@@ -112,6 +117,7 @@ impl Check {
             Self::SingleSignOn => single_sign_on(arguments).await?,
             Self::Postgres(check) => check.run(stores(arguments)?.address).await,
             Self::Store(dependency) => stores(arguments)?.check(dependency).await,
+            Self::SigningKeys => stores(arguments)?.signing_keys().await,
             Self::Backups => stores(arguments)?.backups().await,
         })
     }
