@@ -143,7 +143,7 @@ fn after_a_jump_of_the_clock_members_can_sign_and_queued_mail_is_still_sent() {
     let before = rounds();
     until("the mail job has run", || (rounds() > Some(before.unwrap_or(0) + 2)).then_some(()));
     fs::remove_file(scene.path("ahead")).unwrap();
-    scene.run("cara", &["withdraw", &id, "--yes"]).exits(DONE);
+    scene.run("me", &["withdraw", &id, "--yes"]).exits(DONE);
 
     let (directory, _) = scene.killed();
     let settings = directory.path().join("mail.toml");

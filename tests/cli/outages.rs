@@ -1,6 +1,6 @@
 //! The service outlasts a full disk and a flood of silent connections.
 
-use std::{fs, net::TcpStream, path::Path, process::Command};
+use std::{fs, net::TcpStream, process::Command};
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 

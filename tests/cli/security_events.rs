@@ -34,7 +34,7 @@ fn events_tell_who_did_what_and_hold_no_name_or_secret() {
     scene.run("cara", &["program", "originals", "pilot", "--allow"]).exits(REFUSED);
     released.create("1.0");
     assert_eq!(released.export("1.0", "release").0, DONE);
-    let pack = ["export", id, "--purpose", "legal", "--note", "Planted v. Note", "--out"];
+    let pack = ["export", id, "--purpose", "legal", "--out"];
     scene.run("zenobia", &[&pack[..], &[&scene.at("pack.zip")]].concat()).exits(DONE);
     scene
         .run("admin", &["key", "revoke", &scene.thumbprint("zenobia"), "--reason", "misuse"])

@@ -1,7 +1,7 @@
 //! `attestry sync`: what was withdrawn is learnt from the log itself, and a log that changed its past is
 //! found out. `attestry search`: what an officer looks for.
 
-use std::{fs, path::Path, process::Command};
+use std::{fs, path::Path};
 
 use crate::cli::{
     releases::{Released, copied},

@@ -18,8 +18,6 @@ use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, Promet
 
 use super::{AppState, probes};
 
-const PATH: &str = "/metrics";
-
 /// Upper bounds of the buckets for durations, in seconds.
 const SECONDS: [f64; 12] =
     [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 5.0];
@@ -80,8 +78,8 @@ pub(super) async fn page(app: &AppState) -> Response {
 pub fn split_off(router: Router, app: AppState) -> [Router; 2] {
     let moved = async || Problem::not_found("metrics are served on a separate address");
     [
-        Router::new().route(PATH, any(moved)).fallback_service(router),
-        Router::new().route(PATH, get(async |State(app)| page(&app).await)).with_state(app),
+        Router::new().route("/metrics", any(moved)).fallback_service(router),
+        Router::new().route("/metrics", get(async |State(app)| page(&app).await)).with_state(app),
     ]
 }
 

@@ -14,6 +14,8 @@ use crate::cli::{
 };
 
 const MANUAL: &str = include_str!("../../../docs/operations/signing-keys.md");
+/// How the text of every private key file begins. The label alone is also in the scanner's rules.
+const PEM_START: &[u8] = b"MC4CAQAwBQYDK2VwBCIE";
 const NAMES: [&str; 3] = ["note", "receipt", "service"];
 
 /// Gives the token the service's policy, and perhaps that for an import.
@@ -61,7 +63,7 @@ fn an_existing_log_imports_its_keys_survives_an_outage_and_is_backed_up_without_
     let (data, place) = (scene.at("log"), |name: &str| scene.at(name));
     let [to, keys_to, restored, guard] =
         ["backups", "backup-keys", "restored", "new.guard"].map(place);
-    let mut secrets = vec![b"PRIVATE KEY".to_vec()];
+    let mut secrets = vec![PEM_START.to_vec()];
     for name in NAMES {
         let key = attestry_platform::keys::file::read(&scene.path(&format!("log/keys/{name}.pem")));
         secrets.push(key.unwrap().secret().as_bytes().to_vec());
@@ -146,7 +148,7 @@ fn a_new_log_never_has_its_keys_and_a_statement_from_an_outage_takes_effect_once
     }
     let scene = Scene::with(&words(&options));
     let id = scene.submitted("out")["submission"].as_str().unwrap().to_owned();
-    assert_eq!(files_with(&scene.path("log"), &[b"PRIVATE KEY".to_vec()]), [""; 0]);
+    assert_eq!(files_with(&scene.path("log"), &[PEM_START.to_vec()]), [""; 0]);
 
     // The contractor signs it, so it is committed before the key service is needed.
     server.stop();

@@ -117,6 +117,8 @@ pub fn state(
     Ok(finish(signer.sign(&message)?))
 }
 
+type Prepared<F> = Result<(Vec<u8>, F), ServiceError>;
+
 /// The message to sign, and what makes an entry of its signature.
 fn prepare(
     signer: &dyn Signer,
@@ -125,7 +127,7 @@ fn prepare(
     (content_type, subject): (ContentType, Subject),
     bytes: Vec<u8>,
     (preconditions, effects): Changes,
-) -> Result<(Vec<u8>, impl FnOnce([u8; 64]) -> Candidate + use<>), ServiceError> {
+) -> Prepared<impl FnOnce([u8; 64]) -> Candidate + use<>> {
     let payload_digest = Hash::of(&bytes);
     let issuer = signer.public_key().thumbprint();
     let audience = origin.to_owned();

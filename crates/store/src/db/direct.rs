@@ -160,7 +160,7 @@ impl Reader {
             let (mut found, mut rows) = (prepared.raw_query(), Vec::new());
             while let Some(row) = found.next().ok()? {
                 let names: &Arc<[String]> = names.get_or_insert_with(|| {
-                    row.as_ref().column_names().into_iter().map(str::to_owned).collect()
+                    row.as_ref().column_names().map(str::to_owned).collect()
                 });
                 let cells = cells_of(row, names.len(), &mut room)?;
                 rows.push(Row(Arc::new(DirectRow { names: Arc::clone(names), cells })));
