@@ -141,6 +141,12 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
     if restored.backup.is_some() && matches!(arguments.storage.replica(), Setting::Off) {
         output.caution("If the old replica turns up again, delete it. It does not know of this restore, and restoring from it would fork the log.");
     }
+    if attestry_app::signing_keys::needs_import(&storage, &arguments.storage.backends()?) {
+        output.caution(
+            "The signing keys are now files. Import them with `attestry migrate` before you start the service or take a \
+             backup. New keys need a name in --signing-keys that is not in use.",
+        );
+    }
     output.line("Start the service with the same storage options.");
     let mut json = serde_json::json!(restored);
     json["replica"] = serde_json::json!(replica);

@@ -16,7 +16,9 @@ pub(super) fn show(restored: &Restored, output: &Output) -> Vec<&'static str> {
         ),
         (Fate::Lost, "Also lost, if newer than the data:"),
     ] {
-        output.line(heading);
+        if kinds.iter().any(|kind| kind.fate == fate) {
+            output.line(heading);
+        }
         for kind in kinds.iter().filter(|kind| kind.fate == fate) {
             output.line(format_args!("  - {}", kind.name));
         }

@@ -39,6 +39,7 @@ fn events_tell_who_did_what_and_hold_no_name_or_secret() {
     scene
         .run("admin", &["key", "revoke", &scene.thumbprint("zenobia"), "--reason", "misuse"])
         .exits(DONE);
+    scene.run("zenobia", &["hold", "list"]).exits(REFUSED);
     let flood = async {
         let client = reqwest::Client::new();
         for _ in 0..25 {
@@ -72,6 +73,8 @@ fn events_tell_who_did_what_and_hold_no_name_or_secret() {
     let enrolled = &only("key-enrolled")["user"];
     assert_eq!((&enrolled["uid"], &enrolled["groups"]), (&zenobia, &json!([{ "name": "legal" }])));
     assert_eq!(only("key-revoked")["user"]["uid"], zenobia);
+    let refused = with_code(&events, "unauthenticated");
+    assert!(refused.iter().any(|it| it["user"]["uid"] == zenobia), "{stream}");
     let setting = only("setting-changed");
     assert_eq!(setting["entity"]["name"], "allows-originals");
     assert_eq!(setting["entity"]["data"], json!({ "program": "pilot", "value": false }));
@@ -102,9 +105,19 @@ fn events_go_to_standard_error_by_default_and_an_unusable_file_stops_the_start()
         let events = events_in(log.rsplit_once('\n')?.0);
         with_code(&events, "key-enrolled").iter().any(|it| it["user"]["uid"] == ada).then_some(())
     });
+    attestry(&["key", "new", "--out", &scene.key("next")]).exits(DONE);
+    scene.run("ada", &["key", "rotate", "--to", &scene.key("next")]).exits(DONE);
+    crate::cli::takedown::until("the rotation is reported", || {
+        let events = events_in(scene.service.operators_log().rsplit_once('\n')?.0);
+        let is_ended = with_code(&events, "key-revoked").iter().any(|it| it["user"]["uid"] == ada);
+        let enrolled = with_code(&events, "key-enrolled");
+        (is_ended && enrolled.iter().any(|it| it["unmapped"]["replaces"] == ada)).then_some(())
+    });
     let (data, file) = (scene.at("other"), scene.path("missing/events.jsonl"));
     let serve = ["serve", "--data", &data, "--listen", "127.0.0.1:0", "--security-events"];
     attestry(&[&serve[..], &[text(&file)]].concat())
         .exits(USAGE)
         .says("cannot write security events");
+    let checks = crate::cli::doctor::doctor(data.as_ref(), &["--security-events", text(&file)]);
+    assert!(checks["security-events"].starts_with("failed"), "{checks:?}");
 }

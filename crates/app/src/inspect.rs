@@ -112,14 +112,19 @@ impl Stores {
 
     /// Checks that the log's signing keys are where the options say, and that a key service signs with them.
     pub async fn signing_keys(&self) -> Finding {
+        const ADVICE: &str = "Check --signing-keys, and the key service's token.";
         let Ok(signers) = LogSigners::read(&self.storage.log_keys()) else {
-            return Verdict::Off
-                .because("not checked, because there are none", "See the check `disk`.");
+            return match self.backends.new_signing_keys(&self.storage).await {
+                Err(error) => Verdict::Failed.because(error, ADVICE),
+                Ok(keys) if !keys.is_empty() => {
+                    Finding::ok("the key service has keys for a new log")
+                }
+                Ok(_) => Verdict::Off
+                    .because("not checked, because there are none", "See the check `disk`."),
+            };
         };
         match (self.backends.check_signers(&signers).await, &self.backends.signing_keys) {
-            (Err(error), _) => {
-                Verdict::Failed.because(error, "Check --signing-keys, and the key service's token.")
-            }
+            (Err(error), _) => Verdict::Failed.because(error, ADVICE),
             (Ok(true), _) => Verdict::Warning.because(
                 "they can be exported from the key service",
                 "Replace them; see docs/operations/lost-or-stolen-keys.md.",

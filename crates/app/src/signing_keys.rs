@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use attestry_client::failure::Failure;
 use attestry_log::guard::DirectoryLock;
-use attestry_platform::keys::{LogSigners, Signer as _, external, file};
+use attestry_platform::keys::{LogSigners, external, file};
 use attestry_proof::key::PublicKey;
 use attestry_remote::{RemoteError, SigningKeys};
 
@@ -74,14 +74,33 @@ impl Backends {
         Ok(is_exportable)
     }
 
-    /// Gives a new log the keys that the operator has created in the key service, if one is named.
-    pub(crate) async fn adopt_signing_keys(&self, storage: &Storage) -> Result<(), Failure> {
-        let Some(keys) = &self.signing_keys else { return Ok(()) };
+    /// The keys that the operator has created in the key service, if one is named, for those that a new log lacks.
+    pub(crate) async fn new_signing_keys(
+        &self,
+        storage: &Storage,
+    ) -> Result<Vec<(&'static str, PublicKey)>, Failure> {
+        let (Some(keys), mut found) = (&self.signing_keys, Vec::new()) else {
+            return Ok(Vec::new());
+        };
         for name in external::NAMES {
             if !external::path_of(&storage.log_keys(), name).exists() {
-                let (key, _) = keys.describe(name).await.map_err(failure)?;
-                replace_file(storage, keys, name, key).await?;
+                let described = keys.describe(name).await.map_err(failure)?;
+                if described.is_imported {
+                    return Err(Failure::usage(format!(
+                        "{keys}-{name} was imported, so it belongs to another log; create new keys under another name"
+                    )));
+                }
+                require_private(keys, name, described.key).await?;
+                found.push((name, described.key));
             }
+        }
+        Ok(found)
+    }
+
+    /// Gives a new log those keys.
+    pub(crate) async fn adopt_signing_keys(&self, storage: &Storage) -> Result<(), Failure> {
+        for (name, key) in self.new_signing_keys(storage).await? {
+            external::write(&storage.log_keys(), name, &key).map_err(Failure::service)?;
         }
         Ok(())
     }
@@ -89,30 +108,32 @@ impl Backends {
 
 /// Checks that the key service signs with this key. Returns whether the key can be exported.
 async fn check(keys: &SigningKeys, name: &str, key: PublicKey) -> Result<bool, Failure> {
-    let (found, is_exportable) = keys.describe(name).await.map_err(failure)?;
-    if found != key {
+    let found = keys.describe(name).await.map_err(failure)?;
+    if found.key != key {
         return Err(Failure::usage(format!(
             "{keys}-{name} is not this log's key; check --signing-keys. To import keys, choose a name that is not in use"
         )));
     }
     let signer = keys.signer(name, key).map_err(failure)?;
     signer.sign_async(PROBE).await.map_err(Failure::service)?;
-    Ok(is_exportable)
+    Ok(found.is_exportable)
 }
 
-/// Leaves only the public key in the data directory, once the key service has signed with the private one.
-async fn replace_file(
-    storage: &Storage,
-    keys: &SigningKeys,
-    name: &str,
-    key: PublicKey,
-) -> Result<(), Failure> {
+/// The same, and that it cannot be exported.
+async fn require_private(keys: &SigningKeys, name: &str, key: PublicKey) -> Result<(), Failure> {
     if check(keys, name, key).await? {
         return Err(Failure::usage(format!(
             "{keys}-{name} can be exported; use keys that allow neither an export nor a plaintext backup"
         )));
     }
-    external::write(&storage.log_keys(), name, &key).map_err(Failure::service)
+    Ok(())
+}
+
+/// Whether the log has private key files, although a key service is named.
+#[must_use]
+pub fn needs_import(storage: &Storage, backends: &Backends) -> bool {
+    let is_local = |name| external::read(&external::path_of(&storage.log_keys(), name)).is_none();
+    backends.has_signing_keys() && external::NAMES.into_iter().any(is_local)
 }
 
 /// Imports a stopped service's keys into the key service that `to` names, and replaces their files with the public keys.
@@ -124,14 +145,16 @@ pub async fn migrate(storage: &Storage, to: &Backends) -> Result<(), Failure> {
     let (Some(keys), directory) = (&to.signing_keys, storage.log_keys()) else { return Ok(()) };
     let signers = LogSigners::read(&directory).map_err(Failure::usage)?;
     let _lock = DirectoryLock::acquire(&storage.data).map_err(Failure::usage)?;
-    for (name, _) in signers.named().into_iter().filter(|(_, it)| !it.is_external()) {
-        let key = file::read(&external::path_of(&directory, name)).map_err(Failure::usage)?;
-        keys.import(name, &key).await.map_err(failure)?;
+    for (name, signer) in signers.named() {
+        if !signer.is_external() {
+            let key = file::read(&external::path_of(&directory, name)).map_err(Failure::usage)?;
+            keys.import(name, &key).await.map_err(failure)?;
+        }
         // No file is replaced unless all three keys work.
-        check(keys, name, key.public_key()).await?;
+        require_private(keys, name, signer.public_key()).await?;
     }
     for (name, signer) in signers.named() {
-        replace_file(storage, keys, name, signer.public_key()).await?;
+        external::write(&directory, name, &signer.public_key()).map_err(Failure::service)?;
     }
     Ok(())
 }

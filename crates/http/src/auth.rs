@@ -224,7 +224,6 @@ async fn authenticate(app: &AppState, parts: &Parts) -> Result<Caller, Problem> 
     if !parts.headers.contains_key(header::AUTHORIZATION)
         && let Some(caller) = session::caller(app, parts).await?
     {
-        note_actor(caller.key.key.thumbprint());
         quota::admit_member(app, parts, &caller.key).await?;
         explain_restriction(app, parts, &caller.key)?;
         return Ok(caller);
@@ -261,7 +260,15 @@ fn explain_restriction(app: &AppState, parts: &Parts, key: &KeyRecord) -> Result
 /// The enrolled key whose token this is, and what the token says. It is not spent yet.
 async fn by_token(app: &AppState, parts: &Parts) -> Result<(Arc<KeyRecord>, Claims), Problem> {
     let (token, kid) = token(&parts.headers)?;
-    let key = app.service.kernel.acting_key(kid).await.map_err(|error| match error {
+    let acting = app.service.kernel.acting_key(kid).await;
+    // Anyone can name a key, so only its signature shows that a revoked key is being tried.
+    if matches!(acting, Err(ServiceError::RevokedKey { .. }))
+        && let Ok(revoked) = app.service.kernel.key(kid).await
+        && verify(app, token, &revoked.key, (&parts.method, &parts.uri)).is_ok()
+    {
+        note_actor(kid);
+    }
+    let key = acting.map_err(|error| match error {
         ServiceError::RevokedKey { at, .. } => {
             unauthenticated(error.to_string()).because(Cause::KeyRevoked { entry: at.0 })
         }

@@ -39,9 +39,12 @@ async fn diagnose(app: &AppState, body_bytes: u64, problem: Problem) -> Option<P
     if !["internal", "unavailable", "timeout"].iter().any(|kind| problem.is(kind)) {
         return None;
     }
+    if app.service.audit.is_signer_down().await {
+        return Some(super::replica::outage(Dependency::KeyService));
+    }
     // Each store reports this as its own outage.
     if app.service.ledger().replica().is_some_and(|it| it.require_available().is_err()) {
-        return Some(super::replica::outage());
+        return Some(super::replica::outage(Dependency::Replica));
     }
     app.service.suspect_dependencies();
     if !problem.is("timeout") && app.service.audit.is_disk_full(body_bytes).await {

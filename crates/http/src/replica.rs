@@ -18,11 +18,17 @@ pub(super) async fn release(app: &AppState, is_read: bool, response: Response) -
         let _served_anyway = tokio::time::timeout(READ_WAIT_MAX, replica.flush()).await;
         return response;
     }
-    replica.flush().await.map_or_else(|_| outage().into_response(), |()| response)
+    if replica.flush().await.is_ok() {
+        return response;
+    }
+    let is_signer_down = app.service.audit.is_signer_down().await;
+    outage(if is_signer_down { Dependency::KeyService } else { Dependency::Replica })
+        .into_response()
 }
 
-pub(super) fn outage() -> Problem {
-    let problem = Problem::outage(&[Dependency::Replica]);
+/// The failure of a dependency that is needed after a commit.
+pub(super) fn outage(dependency: Dependency) -> Problem {
+    let problem = Problem::outage(&[dependency]);
     let detail = format!(
         "{}. A request that was under way when the outage began may still take effect",
         problem.detail()

@@ -162,6 +162,7 @@ async fn opened(app: &AppState, headers: &HeaderMap) -> Result<Option<Opened>, P
     })?;
     require_own_page(headers)?;
     let (session, key) = app.service.identity.session(&secret).await?;
+    attestry_service::kernel::security::note_actor(key.key.thumbprint());
     Ok(Some((secret, session, key)))
 }
 

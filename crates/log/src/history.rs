@@ -6,10 +6,10 @@
 
 use std::{
     sync::{
-        Arc, OnceLock,
+        Arc, Mutex, OnceLock, PoisonError,
         atomic::{AtomicBool, Ordering},
     },
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 use attestry_platform::keys::SignError;
@@ -31,6 +31,9 @@ use super::{
 
 /// How long a new connection to a known database server waits for the guard.
 const OPTIONAL_READ_MAX: Duration = Duration::from_secs(1);
+
+/// How long after a signature a batch is committed without testing the key service first.
+const SIGNER_TRUSTED_FOR: Duration = Duration::from_millis(250);
 
 /// What is signed to test a key. No checkpoint, receipt or statement has this form.
 const PROBE: &[u8] = b"attestry/probe/v1";
@@ -72,8 +75,8 @@ pub(super) struct History {
     recorded: tokio::sync::Mutex<Option<Head>>,
     /// Whether the last call of the guard failed.
     is_guard_failing: AtomicBool,
-    /// Whether the last signature of a head failed.
-    is_signer_failing: AtomicBool,
+    /// When a head was last signed, unless a later attempt has failed.
+    signed_at: Mutex<Option<Instant>>,
     /// Set once this process and the ledger have diverged.
     divergence: OnceLock<Divergence>,
     /// Held by the thread that probes the guard, so that a guard that hangs ties up only one.
@@ -82,7 +85,12 @@ pub(super) struct History {
 
 impl History {
     pub(super) fn note_signer(&self, works: bool) {
-        self.is_signer_failing.store(!works, Ordering::Relaxed);
+        *self.signed_at.lock().unwrap_or_else(PoisonError::into_inner) = works.then(Instant::now);
+    }
+
+    fn has_just_signed(&self) -> bool {
+        let signed_at = *self.signed_at.lock().unwrap_or_else(PoisonError::into_inner);
+        signed_at.is_some_and(|at| at.elapsed() < SIGNER_TRUSTED_FOR)
     }
 }
 
@@ -211,14 +219,15 @@ impl Shared {
 
     /// After a failure, nothing more is committed until the guard, the replica and the key service answer again.
     pub(super) async fn require_guard(&self) -> Result<(), LogError> {
+        // Otherwise, the first write of an outage would be committed and then reported as failed.
+        if self.signers.receipt.is_external() && !self.history.has_just_signed() {
+            self.signers.receipt.sign_async(PROBE).await?;
+        }
         if let Some(replica) = self.ledger.replica() {
             replica.require_available()?;
         }
         if self.history.is_guard_failing.load(Ordering::Relaxed) {
             self.ask_guard(|guard| guard.read()).await?;
-        }
-        if self.history.is_signer_failing.load(Ordering::Relaxed) {
-            self.signers.receipt.sign_async(PROBE).await?;
         }
         Ok(())
     }

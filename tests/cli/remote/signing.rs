@@ -75,6 +75,8 @@ fn an_existing_log_imports_its_keys_survives_an_outage_and_is_backed_up_without_
     with_keys(&migrate).exits(USAGE);
     let (directory, settings) = scene.killed();
     with_keys(&serve).exits(USAGE).says("attestry migrate");
+    let backup = ["backup", "--data", &data, "--to", &to, "--keys-to", &keys_to];
+    with_keys(&backup).exits(USAGE).says("attestry migrate");
     grant(&server, false);
     with_keys(&migrate).exits(USAGE).says("check the token");
     assert_eq!(files_with(Path::new(&data), &secrets).len(), 3);
@@ -84,6 +86,10 @@ fn an_existing_log_imports_its_keys_survives_an_outage_and_is_backed_up_without_
     }
     grant(&server, false);
     attestry(&serve).exits(USAGE).says("specify --signing-keys");
+    with_keys(&["serve", "--data", &restored, "--listen", "127.0.0.1:0"])
+        .exits(USAGE)
+        .says("another log");
+    fs::remove_dir_all(&restored).unwrap();
 
     let scene = Scene::resumed(directory, [settings, options.clone()].concat());
     assert_eq!(scene.service.fingerprint(), fingerprint);
@@ -99,12 +105,11 @@ fn an_existing_log_imports_its_keys_survives_an_outage_and_is_backed_up_without_
     let refused = scene.run("admin", &revoke).exits(SERVICE).json();
     assert!(refused["error"].as_str().unwrap().contains("key service"), "{refused}");
     assert_eq!(released.export("1.0", "during").0, SERVICE);
-    assert!(scene.get("/health").contains("key-service"));
+    until("the outage is reported", || scene.get("/health").contains("key service").then_some(()));
     server.restart();
     until("downloads work again", || (released.export("1.0", "during").0 == DONE).then_some(()));
     released.withdraw(&released.ids[0]);
 
-    let backup = ["backup", "--data", &data, "--to", &to, "--keys-to", &keys_to];
     attestry(&backup).exits(USAGE).says("specify --signing-keys");
     with_keys(&backup).exits(DONE);
     for folder in [&data, &to, &keys_to] {
@@ -136,7 +141,7 @@ fn an_existing_log_imports_its_keys_survives_an_outage_and_is_backed_up_without_
 
 #[test]
 #[ignore = "needs Vault"]
-fn a_new_log_never_has_its_keys_and_a_statement_from_an_outage_takes_effect_once() {
+fn a_new_log_never_has_its_keys_and_an_outage_refuses_a_hold_without_logging_it() {
     let server = Transit::start();
     let options = options(&server);
     grant(&server, false);
@@ -146,21 +151,26 @@ fn a_new_log_never_has_its_keys_and_a_statement_from_an_outage_takes_effect_once
     for name in NAMES {
         server.post(&format!("transit/keys/attestry-log-{name}"), &json!({ "type": "ed25519" }));
     }
-    let scene = Scene::with(&words(&options));
+    assert!(doctor(empty.path(), &words(&options))["signing-keys"].starts_with("ok"));
+    let replica = tempfile::tempdir().unwrap();
+    let scene = Scene::with(&[&words(&options)[..], &["--replica", text(replica.path())]].concat());
     let id = scene.submitted("out")["submission"].as_str().unwrap().to_owned();
     assert_eq!(files_with(&scene.path("log"), &[PEM_START.to_vec()]), [""; 0]);
 
-    // The contractor signs it, so it is committed before the key service is needed.
+    scene.join("pilot", "legal", "lena");
     server.stop();
-    let withdraw = ["withdraw", &id, "--yes"];
-    scene.run("me", &withdraw).exits(SERVICE);
+    // Longer than the log relies on its last signature.
+    std::thread::sleep(std::time::Duration::from_millis(300));
+    let hold = ["hold", "place", "--program", "pilot", "--submission", &id, "--matter", "m"];
+    let hold = [&hold[..], &["--authority", "letter", "--yes", "--out"]].concat();
+    let place = |out: &str| scene.run("lena", &[&hold[..], &[&scene.at(out)]].concat());
+    let refused = place("refused").exits(SERVICE).json()["error"].to_string();
+    assert!(refused.contains("key service") && !refused.contains("replica"), "{refused}");
     server.restart();
-    until("the withdrawal is acknowledged", || {
-        let status = scene.run("me", &["status", &id]);
-        status.stdout.contains("withdrawn").then_some(())
+    until("the service has recovered", || {
+        (scene.get_json("/health")["status"] == "ok").then_some(())
     });
-    until("writes work again", || {
-        (scene.run("admin", &["invite", "--role", "auditor"]).code == DONE).then_some(())
-    });
-    scene.submitted("later");
+    place("placed").exits(DONE);
+    let holds = scene.run("lena", &["hold", "list"]).exits(DONE).json();
+    assert_eq!(holds["holds"].as_array().unwrap().len(), 1, "{holds}");
 }

@@ -127,9 +127,7 @@ pub async fn backup_with_replica(
         )));
     }
     let signers = backends.signers(storage)?;
-    if signers.service.is_external() {
-        backends.check_signers(&signers).await?;
-    }
+    backends.check_signers(&signers).await?;
     backends.check(storage, true).await.map_err(Failure::usage)?;
     let working = storage.data.join(WORKING);
     make_private(&working).map_err(Failure::usage)?;

@@ -128,6 +128,9 @@ pub(super) async fn run(
         let in_place =
             [ledger_store, Store::Vault, Store::Kek].into_iter().filter(|_| backup.is_none());
         require_named(request, backends, in_place.chain(ended_guard))?;
+        if signers.service.is_external() {
+            backends.check_signers(&signers).await?;
+        }
         progress.successor = Some(succession.new_origin().to_owned());
         let now = SystemClock.now();
         let entry = if request.wants_new_keys {

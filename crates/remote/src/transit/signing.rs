@@ -44,6 +44,15 @@ struct Key {
     keys: BTreeMap<u32, serde_json::Value>,
     exportable: bool,
     allow_plaintext_backup: bool,
+    #[serde(default)]
+    imported_key: bool,
+}
+
+/// What the key service says about a key.
+pub struct Description {
+    pub key: PublicKey,
+    pub is_exportable: bool,
+    pub is_imported: bool,
 }
 
 #[derive(Deserialize)]
@@ -75,6 +84,10 @@ impl SigningKeys {
     /// [`RemoteError::Unsuitable`].
     pub fn new(mut settings: SigningSettings) -> Result<Self, RemoteError> {
         settings.url.truncate(settings.url.trim_end_matches('/').len());
+        if !settings.url.contains("/keys/") {
+            let reason = format!("{OPTION} is invalid: expected https://HOST/v1/MOUNT/keys/NAME");
+            return Err(RemoteError::Unsuitable(reason));
+        }
         let keys = Self(settings);
         keys.client("note").map(|_| keys)
     }
@@ -85,11 +98,11 @@ impl SigningKeys {
         KeyClient::new(OPTION, &endpoint, Token::File(token_file.clone()), namespace.as_deref())
     }
 
-    /// The public key of the key `name`, and whether its private key can be exported.
+    /// Reads the key `name`.
     ///
     /// # Errors
     /// It is missing or of another type, or the key service fails.
-    pub async fn describe(&self, name: &str) -> Result<(PublicKey, bool), RemoteError> {
+    pub async fn describe(&self, name: &str) -> Result<Description, RemoteError> {
         let client = self.client(name)?;
         let key: Key = client.read().await?;
         let first = key.keys.get(&VERSION).filter(|_| key.kind == "ed25519");
@@ -101,7 +114,8 @@ impl SigningKeys {
                 client.url
             ))
         })?;
-        Ok((public, key.exportable || key.allow_plaintext_backup))
+        let is_exportable = key.exportable || key.allow_plaintext_backup;
+        Ok(Description { key: public, is_exportable, is_imported: key.imported_key })
     }
 
     /// Imports a key as `name`, so that it can be neither exported nor rotated. A key of that name stays as it is.

@@ -18,7 +18,25 @@ impl AuditService {
             let probe = |with_write| self.probe(dependency, with_write);
             (!self.kernel.health.check(dependency, probe).await).then_some(dependency)
         });
-        join_all(checks).await.into_iter().flatten().collect()
+        let mut failing = Vec::from_iter(join_all(checks).await.into_iter().flatten());
+        // The replica's files are signed, so it cannot be written without the signing keys.
+        if self.kernel.log.signers().service.is_external()
+            && failing.contains(&Dependency::KeyService)
+        {
+            failing.retain(|it| *it != Dependency::Replica);
+        }
+        failing
+    }
+
+    /// Whether the signing keys are in a key service that fails now.
+    #[boxed]
+    pub async fn is_signer_down(&self) -> bool {
+        if !self.kernel.log.signers().service.is_external() {
+            return false;
+        }
+        self.kernel.health.suspect_all();
+        let probe = |with_write| self.probe(Dependency::KeyService, with_write);
+        !self.kernel.health.check(Dependency::KeyService, probe).await
     }
 
     async fn probe(&self, dependency: Dependency, with_write: bool) -> Result<(), String> {

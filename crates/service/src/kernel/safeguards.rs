@@ -147,7 +147,7 @@ impl Kernel {
         }
         let mut events = Vec::new();
         for (at, (candidate, _)) in entries.iter().enumerate() {
-            let own = candidate.effects.iter().filter_map(super::security::Event::of_effect);
+            let own = super::security::Event::of_effects(&candidate.effects).into_iter();
             events.extend(own.map(|event| (at, candidate.issued_at, candidate.leaf_hash, event)));
         }
         let candidates = entries.into_iter().map(|(candidate, _)| candidate).collect();

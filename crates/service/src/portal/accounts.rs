@@ -189,7 +189,7 @@ impl PortalService {
         let event = crate::kernel::security::Event::setting(
             program,
             "service-account-revoked",
-            account.id.to_string(),
+            Digest(recipient(account.id).0).to_string(),
         );
         self.kernel.report(event, None);
         tracing::info!(program, name, by = %admin.key.thumbprint(), "service account revoked");

@@ -35,6 +35,7 @@ type Checked = Result<Finding, Box<dyn Error>>;
 pub(super) enum Check {
     Settings,
     Metrics,
+    SecurityEvents,
     BrowserModule,
     NameModel,
     Tesseract,
@@ -54,6 +55,7 @@ impl Check {
         let parts = [
             Self::Settings,
             Self::Metrics,
+            Self::SecurityEvents,
             Self::BrowserModule,
             Self::NameModel,
             Self::Tesseract,
@@ -73,6 +75,7 @@ impl Check {
         match self {
             Self::Settings => "settings",
             Self::Metrics => "metrics",
+            Self::SecurityEvents => "security-events",
             Self::BrowserModule => installation::BROWSER_MODULE,
             Self::NameModel => installation::NAME_MODEL,
             Self::Tesseract => installation::TESSERACT,
@@ -101,6 +104,7 @@ impl Check {
         Ok(match self {
             Self::Settings => settings(arguments).await?,
             Self::Metrics => metrics(arguments),
+            Self::SecurityEvents => security_events(arguments.security_events.as_deref())?,
             Self::BrowserModule if arguments.no_browser_module => Verdict::Warning.because(
                 "turned off, so contractors must upload their originals to anonymize them in the browser",
                 "Remove --no-browser-module.",
@@ -128,7 +132,13 @@ async fn settings(arguments: &Arguments) -> Checked {
     arguments.check_public_url()?;
     let address = arguments.listen;
     match TcpListener::bind(address) {
-        Ok(_) => Ok(Finding::ok(format_args!("they can be read, and {address} is free"))),
+        Ok(_held) => {
+            if let Some(metrics) = arguments.metrics_listen {
+                TcpListener::bind(metrics)
+                    .map_err(|error| format!("cannot serve metrics on {metrics}: {error}"))?;
+            }
+            Ok(Finding::ok(format_args!("they can be read, and {address} is free")))
+        }
         Err(error) if error.kind() == ErrorKind::AddrInUse => occupant(arguments).await,
         Err(error) => Err(format!("cannot listen on {address}: {error}").into()),
     }
@@ -139,6 +149,9 @@ fn metrics(arguments: &Arguments) -> Finding {
         && arguments.public_url.is_none()
         && !arguments.trusted_proxy;
     match arguments.metrics_listen {
+        Some(address) if !address.ip().is_loopback() => Finding::ok(format_args!(
+            "served without credentials on {address}, so let only your monitoring reach that port"
+        )),
         Some(address) => Finding::ok(format_args!("served only on {address}")),
         None if is_local => Finding::ok("served with the other routes, to this machine only"),
         None => Verdict::Warning.because(
@@ -146,6 +159,20 @@ fn metrics(arguments: &Arguments) -> Finding {
             "Set --metrics-listen to an address that only your monitoring can reach.",
         ),
     }
+}
+
+/// Leaves no file behind, because `doctor` may run as another user than the service.
+fn security_events(file: Option<&Path>) -> Checked {
+    let Some(file) = file else { return Ok(Finding::ok("written to standard error")) };
+    let opened = match std::fs::File::options().append(true).open(file) {
+        Err(error) if error.kind() == ErrorKind::NotFound => {
+            tempfile::tempfile_in(std::path::absolute(file)?.with_file_name(""))
+        }
+        opened => opened,
+    };
+    let file = file.display();
+    opened.map_err(|error| format!("cannot write security events to {file}: {error}"))?;
+    Ok(Finding::ok(format_args!("written to {file}")))
 }
 
 /// Tells a running service from another program on the listen address, by its error for an unknown path.

@@ -72,22 +72,36 @@ impl Event {
         Self::Setting { program: Some(program.to_owned()), name, value: value.into() }
     }
 
-    pub(super) fn of_effect(effect: &Effect) -> Option<Self> {
-        Some(match effect {
-            Effect::EnrolKey { key, roles, program, replaces, .. } => Self::Key {
-                key: key.thumbprint(),
-                change: KeyChange::Enrolled {
-                    program: program.clone(),
-                    roles: roles.to_words(),
-                    replaces: *replaces,
-                },
-            },
-            Effect::RevokeKey(key) => Self::Key { key: *key, change: KeyChange::Revoked },
-            Effect::SetRetention { program, days, .. } => {
-                Self::setting(program, "retention-days", *days)
+    /// The events of one entry.
+    pub(super) fn of_effects(effects: &[Effect]) -> Vec<Self> {
+        let outgoing = effects.iter().find_map(|effect| match effect {
+            Effect::HandOver { from, .. } => Some(*from),
+            _ => None,
+        });
+        let mut events = Vec::new();
+        for effect in effects {
+            match effect {
+                Effect::EnrolKey { key, roles, program, replaces, .. } => {
+                    let change = KeyChange::Enrolled {
+                        program: program.clone(),
+                        roles: roles.to_words(),
+                        replaces: outgoing.or(*replaces),
+                    };
+                    events.push(Self::Key { key: key.thumbprint(), change });
+                    // A rotation ends the outgoing key. A lost key has a revocation of its own.
+                    let rotated = outgoing.filter(|key| Some(*key) != *replaces);
+                    events.extend(rotated.map(|key| Self::Key { key, change: KeyChange::Revoked }));
+                }
+                Effect::RevokeKey(key) => {
+                    events.push(Self::Key { key: *key, change: KeyChange::Revoked });
+                }
+                Effect::SetRetention { program, days, .. } => {
+                    events.push(Self::setting(program, "retention-days", *days));
+                }
+                _ => {}
             }
-            _ => return None,
-        })
+        }
+        events
     }
 
     /// The event of an access record, unless that is only of a view.

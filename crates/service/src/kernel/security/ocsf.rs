@@ -37,8 +37,8 @@ fn classify(occurrence: &Occurrence, origin: &str) -> (u32, u32, &'static str, V
         }
         Event::Refusal { status: 401, method, route } => {
             let operation = json!({ "operation": format!("{method} {route}") });
-            let more =
-                json!({ "user": { "name": "unknown" }, "service": service, "unmapped": operation });
+            let user = occurrence.request.actor.map_or(json!({ "name": "unknown" }), user);
+            let more = json!({ "user": user, "service": service, "unmapped": operation });
             (AUTHENTICATION, 1, "unauthenticated", more)
         }
         Event::Refusal { method, route, .. } => {
