@@ -154,7 +154,9 @@ fn a_new_log_never_has_its_keys_and_an_outage_refuses_a_hold_without_logging_it(
     assert!(doctor(empty.path(), &words(&options))["signing-keys"].starts_with("ok"));
     let replica = tempfile::tempdir().unwrap();
     let scene = Scene::with(&[&words(&options)[..], &["--replica", text(replica.path())]].concat());
-    let id = scene.submitted("out")["submission"].as_str().unwrap().to_owned();
+    scene.open("pilot", "reviewed");
+    scene.join("pilot", "contractor", "cara");
+    let id = scene.submission_of("cara");
     assert_eq!(files_with(&scene.path("log"), &[PEM_START.to_vec()]), [""; 0]);
 
     scene.join("pilot", "legal", "lena");
