@@ -7,7 +7,7 @@ use crate::cli::{
     prepared::Prepared,
     review::{accept, reviewed_program},
     scene::Scene,
-    support::{DONE, REFUSED, USAGE, attestry},
+    support::{DONE, REFUSED, SERVICE, USAGE, attestry},
 };
 pub use crate::support::wait::until;
 
@@ -122,6 +122,32 @@ fn what_was_withdrawn_is_destroyed_by_two_officers_and_stays_so_after_kill_9() {
     assert_eq!(packs[0]["erased"], 0, "{}", packs[0]);
     assert!(packs[1]["erased"].as_u64().unwrap() > 0, "{}", packs[1]);
     assert!(packs[1]["readable"].as_u64().unwrap() > 0, "{}", packs[1]);
+}
+
+#[test]
+fn a_succession_does_not_release_a_hold_whose_release_was_refused_in_an_outage() {
+    let (scene, id) = office_with_work();
+    let [data, replica, away] = ["log", "replica", "owner"].map(|name| scene.at(name));
+    let (directory, mut settings) = scene.killed();
+    settings.extend(["--replica".to_owned(), replica.clone()]);
+    let scene = Scene::resumed(directory, settings);
+    let matter = ["--matter", "Example v. Example", "--authority", "A letter of 2 February."];
+    let place = ["hold", "place", "--program", "pilot", "--submission", &id, "--yes"];
+    let placed = scene.run("lena", &[&place[..], &matter].concat()).exits(DONE).json();
+
+    std::fs::rename(scene.path("replica/owner"), &away).unwrap();
+    scene.run("admin", &["invite", "--role", "auditor"]).exits(SERVICE);
+    let release =
+        ["hold", "release", placed["hold"].as_str().unwrap(), "--reason", "Done.", "--yes"];
+    scene.run("lena", &release).exits(SERVICE);
+    std::fs::rename(&away, scene.path("replica/owner")).unwrap();
+    until("the outage is over", || (scene.get_json("/health")["status"] == "ok").then_some(()));
+
+    let (_directory, _) = scene.killed();
+    let restore = ["--json", "restore", "--data", &data, "--replica", &replica];
+    let successor = ["--successor", "log.example/second", "--new-keys", "--yes"];
+    let restored = attestry(&[&restore[..], &successor].concat()).exits(DONE).json();
+    assert_eq!(restored["applied"]["hold_releases"], 0, "{restored}");
 }
 
 #[test]

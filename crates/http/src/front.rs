@@ -94,6 +94,12 @@ pub(super) async fn serve(
     if let Err(error) = refresh::before(&front.app, request.method(), request.uri().path()).await {
         return Problem::from(error).into_response();
     }
+    // Many handlers store or journal something before they log it, and would be left half done.
+    if !request.method().is_safe()
+        && let Err(error) = front.app.service.log().require_signer().await
+    {
+        return Problem::from(attestry_service::ServiceError::from(error)).into_response();
+    }
     if request.method() == axum::http::Method::HEAD && logs_a_read(request.uri().path()) {
         return ([(axum::http::header::ALLOW, "GET")], super::method_not_allowed().await)
             .into_response();

@@ -75,7 +75,7 @@ pub(super) struct History {
     recorded: tokio::sync::Mutex<Option<Head>>,
     /// Whether the last call of the guard failed.
     is_guard_failing: AtomicBool,
-    /// When a head was last signed, unless a later attempt has failed.
+    /// When the receipt key last signed, unless a later attempt has failed.
     signed_at: Mutex<Option<Instant>>,
     /// Set once this process and the ledger have diverged.
     divergence: OnceLock<Divergence>,
@@ -107,6 +107,14 @@ impl Log {
             }
         }
         Ok(())
+    }
+
+    /// Checks that a key service with the signing keys answers, unless it has just done so.
+    ///
+    /// # Errors
+    /// What the key service reported.
+    pub async fn require_signer(&self) -> Result<(), SignError> {
+        self.shared.require_signer().await
     }
 
     /// Acknowledges and publishes a head that the ledger holds, whichever node committed it.
@@ -217,12 +225,18 @@ impl Shared {
         Ok(())
     }
 
-    /// After a failure, nothing more is committed until the guard, the replica and the key service answer again.
-    pub(super) async fn require_guard(&self) -> Result<(), LogError> {
-        // Otherwise, the first write of an outage would be committed and then reported as failed.
+    /// Without this, the first write of an outage would be committed and then reported as failed.
+    async fn require_signer(&self) -> Result<(), SignError> {
         if self.signers.receipt.is_external() && !self.history.has_just_signed() {
             self.signers.receipt.sign_async(PROBE).await?;
+            self.history.note_signer(true);
         }
+        Ok(())
+    }
+
+    /// After a failure, nothing more is committed until the guard, the replica and the key service answer again.
+    pub(super) async fn require_guard(&self) -> Result<(), LogError> {
+        self.require_signer().await?;
         if let Some(replica) = self.ledger.replica() {
             replica.require_available()?;
         }

@@ -152,8 +152,16 @@ fn a_new_log_never_has_its_keys_and_an_outage_refuses_a_hold_without_logging_it(
         server.post(&format!("transit/keys/attestry-log-{name}"), &json!({ "type": "ed25519" }));
     }
     assert!(doctor(empty.path(), &words(&options))["signing-keys"].starts_with("ok"));
+    refuses_writes_in_an_outage(&server, &words(&options));
     let replica = tempfile::tempdir().unwrap();
-    let scene = Scene::with(&[&words(&options)[..], &["--replica", text(replica.path())]].concat());
+    refuses_writes_in_an_outage(
+        &server,
+        &[&words(&options)[..], &["--replica", text(replica.path())]].concat(),
+    );
+}
+
+fn refuses_writes_in_an_outage(server: &Transit, options: &[&str]) {
+    let scene = Scene::with(options);
     scene.open("pilot", "reviewed");
     scene.join("pilot", "contractor", "cara");
     let id = scene.submission_of("cara");
@@ -168,11 +176,14 @@ fn a_new_log_never_has_its_keys_and_an_outage_refuses_a_hold_without_logging_it(
     let place = |out: &str| scene.run("lena", &[&hold[..], &[&scene.at(out)]].concat());
     let refused = place("refused").exits(SERVICE).json()["error"].to_string();
     assert!(refused.contains("key service") && !refused.contains("replica"), "{refused}");
+    let open = ["program", "open", "second"];
+    scene.run("admin", &open).exits(SERVICE);
     server.restart();
     until("the service has recovered", || {
         (scene.get_json("/health")["status"] == "ok").then_some(())
     });
     place("placed").exits(DONE);
+    scene.run("admin", &open).exits(DONE);
     let holds = scene.run("lena", &["hold", "list"]).exits(DONE).json();
     assert_eq!(holds["holds"].as_array().unwrap().len(), 1, "{holds}");
 }

@@ -49,6 +49,11 @@ const fn is_safeguarded(effect: &Effect) -> bool {
         )
 }
 
+/// Whether a restore would allow more if it applied this effect although the log never had it.
+const fn lifts_a_restriction(effect: &Effect) -> bool {
+    matches!(effect, Effect::ReleaseHold(_) | Effect::MoveCase { lock: Some(false), .. })
+}
+
 /// Whether it records an administrative act, which a restore logs again: dual control is irreversible.
 fn is_event(candidate: &Candidate) -> bool {
     candidate.effects.is_empty()
@@ -150,6 +155,9 @@ impl Kernel {
             let own = super::security::Event::of_effects(&candidate.effects).into_iter();
             events.extend(own.map(|event| (at, candidate.issued_at, candidate.leaf_hash, event)));
         }
+        let lifting =
+            entries.iter().find(|(candidate, _)| candidate.effects.iter().any(lifts_a_restriction));
+        let lifting = lifting.map(|(candidate, _)| (candidate.issued_at, candidate.leaf_hash));
         let candidates = entries.into_iter().map(|(candidate, _)| candidate).collect();
         let logged = self.log.append_all(candidates).await;
         for (at, issued_at, leaf, event) in events {
@@ -162,8 +170,16 @@ impl Kernel {
                 self.report(event, index);
             }
         }
+        // After other failures, a restriction stays journaled, because a concurrent retry may be logging it.
+        let is_refused = match (&logged, lifting) {
+            (Err(LogError::Stale(_)), _) => true,
+            (Err(_), Some((issued_at, leaf))) => {
+                !matches!(self.ledger.find_statement(issued_at, leaf).await, Ok(Some(_)))
+            }
+            _ => false,
+        };
         if !refusals.is_empty()
-            && matches!(logged, Err(LogError::Stale(_)))
+            && is_refused
             && let Err(error) = Safeguard::append_to(self.log.journal(), &refusals)
         {
             tracing::warn!(%error, "a refusal could not be journaled");

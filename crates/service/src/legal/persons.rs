@@ -21,6 +21,7 @@ use crate::{
     ServiceError, boxed,
     clearance::status::left_for_later,
     identity::{approvals::Requester, fingerprint::ADDRESS_BOOK},
+    kernel::security::{Event, KeyChange},
     kernel::{
         authorize::{Action, Thing},
         own_ids::is_own_id,
@@ -269,7 +270,10 @@ impl LegalService {
         let keys = self.kernel.ledger.people().keys_of(person).await?;
         Box::pin(self.identity.suspend_before_erasure(person, &keys)).await?;
         self.kernel.ledger.people().forget_person(person).await?;
-        keys.iter().for_each(|key| self.kernel.forget_key(key.key.thumbprint()));
+        for key in keys.iter().map(|it| it.key.thumbprint()) {
+            self.kernel.forget_key(key);
+            self.kernel.report(Event::Key { key, change: KeyChange::IdentityErased }, None);
+        }
         Ok(())
     }
 }

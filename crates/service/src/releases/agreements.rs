@@ -170,7 +170,10 @@ impl ReleasesService {
         let payload = Payload::from(Record::new(Salt(self.kernel.random()), body)?);
         let change = AgreementChange::Set { program: number, version, recipient, text: sealed };
         let change = (unchanged, vec![Effect::Agreement(change)]);
-        self.kernel.state_sealed(Subject::Submission(number), &payload, change).await?;
+        let logged =
+            self.kernel.state_sealed(Subject::Submission(number), &payload, change).await?;
+        let event = crate::kernel::security::Event::setting(program, "agreement", text.is_some());
+        self.kernel.report(event, Some(logged.index));
         Ok((version, sha256))
     }
 

@@ -61,6 +61,7 @@ pub(crate) enum KeyChange {
     Suspended,
     Reinstated,
     IdentityErasureApproved,
+    IdentityErased,
 }
 
 impl Event {

@@ -64,6 +64,7 @@ fn classify(occurrence: &Occurrence, origin: &str) -> (u32, u32, &'static str, V
                 KeyChange::Reinstated => (2, "key-reinstated"),
                 KeyChange::Revoked => (5, "key-revoked"),
                 KeyChange::IdentityErasureApproved => (6, "identity-erasure-approved"),
+                KeyChange::IdentityErased => (6, "identity-erased"),
                 KeyChange::Suspended => (9, "key-suspended"),
             };
             (ACCOUNT_CHANGE, activity, code, more)
