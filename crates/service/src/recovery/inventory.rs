@@ -121,6 +121,12 @@ pub static KINDS: &[Kind] = &[
     },
     Kind {
         fate: Fate::Lost,
+        name: "Records of who changed a program's settings",
+        tables: "",
+        entries: "setting",
+    },
+    Kind {
+        fate: Fate::Lost,
         name: "Raises of the format version",
         tables: "log_format",
         entries: "format-raised",
