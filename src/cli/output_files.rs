@@ -6,7 +6,7 @@ use attestry_verify::key_guard::refuse_key_file;
 use clap::{ArgMatches, Command};
 
 /// Their long names. Where a command only reads such a file, a key is no valid value either.
-const WRITTEN: [&str; 14] = [
+const WRITTEN: [&str; 15] = [
     "cache",
     "csv",
     "draft",
@@ -18,6 +18,7 @@ const WRITTEN: [&str; 14] = [
     "preview",
     "proof",
     "report",
+    "security-events",
     "state",
     "svg",
     "token-file",
@@ -45,7 +46,7 @@ mod tests {
     /// The options whose file is only read.
     const READ: &str = "accept answers config copy cover-letter database-password-file deny-list facts file from internal kek-ca-file \
         kek-token-file key keys letter like mail new-passphrase-file office-program oidc only openings package passphrase-file prompt \
-        received released results sample status timestamp-trust tls-cert tls-key to trust witnesses";
+        received released results sample signing-keys-ca-file signing-keys-token-file status timestamp-trust tls-cert tls-key to trust witnesses";
 
     #[test]
     fn every_option_that_takes_a_file_is_known_to_read_or_to_write_it() {
