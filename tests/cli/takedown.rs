@@ -127,7 +127,8 @@ fn what_was_withdrawn_is_destroyed_by_two_officers_and_stays_so_after_kill_9() {
 #[test]
 fn a_succession_does_not_release_a_hold_whose_release_was_refused_in_an_outage() {
     let (scene, id) = office_with_work();
-    let [data, replica, away] = ["log", "replica", "owner"].map(|name| scene.at(name));
+    let [data, replica, away, to, keys_to] =
+        ["log", "replica", "owner", "backups", "backup-keys"].map(|name| scene.at(name));
     let (directory, mut settings) = scene.killed();
     settings.extend(["--replica".to_owned(), replica.clone()]);
     let scene = Scene::resumed(directory, settings);
@@ -135,6 +136,19 @@ fn a_succession_does_not_release_a_hold_whose_release_was_refused_in_an_outage()
     let place = ["hold", "place", "--program", "pilot", "--submission", &id, "--yes"];
     let placed = scene.run("lena", &[&place[..], &matter].concat()).exits(DONE).json();
 
+    // A replica is written only once it has a backup.
+    attestry(&[
+        "backup",
+        "--data",
+        &data,
+        "--replica",
+        &replica,
+        "--to",
+        &to,
+        "--keys-to",
+        &keys_to,
+    ])
+    .exits(DONE);
     std::fs::rename(scene.path("replica/owner"), &away).unwrap();
     scene.run("admin", &["invite", "--role", "auditor"]).exits(SERVICE);
     let release =
