@@ -37,7 +37,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Result<ExitCode, Failure> 
         // Anyone else's look at the flags would be logged. Locked or erased work has none to show.
         let is_own =
             shown.submission.owner == client.signer()?.public_key().thumbprint().to_string();
-        let flags = if is_own && !output.is_json() { client.flags(id).await.ok() } else { None };
+        let is_locked =
+            ["quarantined", "held", "lost", "erasing", "erased"].contains(&shown.current_status());
+        let flags = if is_own && !is_locked && !output.is_json() {
+            client.flags(id).await.ok()
+        } else {
+            None
+        };
         Ok((shown, flags))
     })?;
     let found = &shown.submission;

@@ -59,6 +59,7 @@ mod programs;
 mod purge;
 mod quotas;
 mod readme;
+mod refused_changes;
 mod releases;
 mod reload;
 mod remote;

@@ -96,6 +96,35 @@ fn events_tell_who_did_what_and_hold_no_name_or_secret() {
 }
 
 #[test]
+fn agreements_and_erased_identities_are_reported_and_honest_commands_are_not_forbidden() {
+    let (scene, [caras, _]) = crate::cli::restore::office();
+    let (scene, _post) = crate::cli::mail::with_mail(scene);
+    fs::write(scene.path("terms.txt"), "Planted terms.\n").unwrap();
+    scene.run("eve", &["program", "agreement", "pilot", &scene.at("terms.txt")]).exits(DONE);
+    let [lab, rosa] = ["lab", "rosa"].map(|it| scene.thumbprint(it));
+    scene.run("eve", &["program", "forget", &lab, "--yes"]).exits(DONE);
+    crate::cli::restore::quarantine(&scene, &caras);
+    attestry(&["status", &caras, "--server", &scene.url(), "--key", &scene.key("cara")])
+        .exits(DONE);
+    let request = scene.run("eve", &["program", "dual-control", "--yes"]).exits(DONE).json();
+    scene
+        .run("lena", &["approval", "sign", request["request"]["id"].as_str().unwrap()])
+        .exits(DONE);
+    scene.run("eve", &["program", "forget", &rosa, "--yes"]).exits(REFUSED);
+
+    let events = crate::cli::takedown::until("the last refusal is reported", || {
+        let events = events_in(scene.service.operators_log().rsplit_once('\n')?.0);
+        (!with_code(&events, "refused-by-dual-control").is_empty()).then_some(events)
+    });
+    assert_eq!(with_code(&events, "forbidden"), [&Value::Null; 0]);
+    let erased = with_code(&events, "identity-erased");
+    assert_eq!(Vec::from_iter(erased.iter().map(|it| &it["user"]["uid"])), [&json!(lab)]);
+    let settings = with_code(&events, "setting-changed");
+    let agreement = settings.iter().find(|it| it["entity"]["name"] == "agreement").unwrap();
+    assert_eq!(agreement["entity"]["data"], json!({ "program": "pilot", "value": true }));
+}
+
+#[test]
 fn events_go_to_standard_error_by_default_and_an_unusable_file_stops_the_start() {
     let scene = Scene::new();
     scene.enroll("ada", &scene.invite(&["auditor"]));

@@ -125,7 +125,7 @@ fn what_was_withdrawn_is_destroyed_by_two_officers_and_stays_so_after_kill_9() {
 }
 
 #[test]
-fn a_succession_does_not_release_a_hold_whose_release_was_refused_in_an_outage() {
+fn a_succession_applies_nothing_that_an_outage_of_the_replica_refused() {
     let (scene, id) = office_with_work();
     let [data, replica, away, to, keys_to] =
         ["log", "replica", "owner", "backups", "backup-keys"].map(|name| scene.at(name));
@@ -154,6 +154,7 @@ fn a_succession_does_not_release_a_hold_whose_release_was_refused_in_an_outage()
     let release =
         ["hold", "release", placed["hold"].as_str().unwrap(), "--reason", "Done.", "--yes"];
     scene.run("lena", &release).exits(SERVICE);
+    scene.run("cara", &["withdraw", &id, "--reason", "changed-mind", "--yes"]).exits(SERVICE);
     std::fs::rename(&away, scene.path("replica/owner")).unwrap();
     until("the outage is over", || (scene.get_json("/health")["status"] == "ok").then_some(()));
 
@@ -161,7 +162,9 @@ fn a_succession_does_not_release_a_hold_whose_release_was_refused_in_an_outage()
     let restore = ["--json", "restore", "--data", &data, "--replica", &replica];
     let successor = ["--successor", "log.example/second", "--new-keys", "--yes"];
     let restored = attestry(&[&restore[..], &successor].concat()).exits(DONE).json();
-    assert_eq!(restored["applied"]["hold_releases"], 0, "{restored}");
+    for kind in ["hold_releases", "withdrawals"] {
+        assert_eq!(restored["applied"][kind], 0, "{restored}");
+    }
 }
 
 #[test]

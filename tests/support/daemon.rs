@@ -14,7 +14,8 @@ use tempfile::TempDir;
 use super::TIMEOUT;
 
 /// Kills the server at the end of input, which includes the death of the test.
-const SUPERVISOR: &str = r#""$@" >>log 2>&1 </dev/null & read -r _; kill -KILL $!; wait"#;
+const SUPERVISOR: &str =
+    r#""$@" >>log 2>&1 </dev/null & echo $! >pid; read -r _; kill -KILL $!; wait"#;
 
 pub struct Daemon {
     pub port: u16,
@@ -58,6 +59,12 @@ impl Daemon {
             assert!(Instant::now() < deadline, "the server is not ready:\n{}", log());
             std::thread::sleep(Duration::from_millis(100));
         }
+    }
+
+    /// Freezes the server, so that it accepts connections and answers none.
+    pub fn freeze(&self) {
+        let pid = fs::read_to_string(self.path("pid")).unwrap();
+        assert!(Command::new("kill").args(["-STOP", pid.trim()]).status().unwrap().success());
     }
 
     /// `kill -9`, if it runs.

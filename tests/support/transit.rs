@@ -54,6 +54,10 @@ impl Transit {
         self.daemon.stop();
     }
 
+    pub fn freeze(&self) {
+        self.daemon.freeze();
+    }
+
     /// Starts it on the same port with the same data, and unseals it.
     pub fn restart(&self) {
         self.run();

@@ -10,9 +10,6 @@ use attestry_remote::{RemoteError, SigningKeys};
 
 use crate::{backends::Backends, config::Storage};
 
-/// What is signed to test a key before its file is replaced.
-const PROBE: &[u8] = b"attestry/probe/v1";
-
 fn failure(error: RemoteError) -> Failure {
     match error {
         RemoteError::Unsuitable(_) => Failure::usage(error),
@@ -94,12 +91,25 @@ impl Backends {
                 found.push((name, described.key));
             }
         }
+        // As when the data's disk is not mounted, or a test system has a copy of the configuration.
+        if found.len() == external::NAMES.len()
+            && !self.has_ledger(storage)
+            && keys.is_in_use().await.map_err(failure)?
+        {
+            return Err(Failure::usage(format!(
+                "there is no log here, and another log already signs with {keys}. Check --data and --database, or create new keys under another name"
+            )));
+        }
         Ok(found)
     }
 
     /// Gives a new log those keys.
     pub(crate) async fn adopt_signing_keys(&self, storage: &Storage) -> Result<(), Failure> {
-        for (name, key) in self.new_signing_keys(storage).await? {
+        let new = self.new_signing_keys(storage).await?;
+        if let Some(keys) = self.signing_keys.as_ref().filter(|_| !new.is_empty()) {
+            keys.mark_in_use().await.map_err(failure)?;
+        }
+        for (name, key) in new {
             external::write(&storage.log_keys(), name, &key).map_err(Failure::service)?;
         }
         Ok(())
@@ -115,7 +125,7 @@ async fn check(keys: &SigningKeys, name: &str, key: PublicKey) -> Result<bool, F
         )));
     }
     let signer = keys.signer(name, key).map_err(failure)?;
-    signer.sign_async(PROBE).await.map_err(Failure::service)?;
+    signer.sign_async(external::PROBE).await.map_err(Failure::service)?;
     Ok(found.is_exportable)
 }
 

@@ -76,10 +76,14 @@ async fn admit_one(front: Arc<Front>, mut request: Request, next: Next) -> Respo
         front.backlog.pause_if_behind().await;
     }
     let response = outage::explain(&front.app, body_bytes, response).await;
+    let cause = response.extensions().get::<Problem>().and_then(Problem::cause).cloned();
     let response = problem::unify(is_concise, response).await;
     if matches!(response.status(), StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN) {
-        let (method, route) = measurement.operation();
-        front.app.service.report_refusal(response.status().as_u16(), method, route);
+        front.app.service.report_refusal(
+            response.status().as_u16(),
+            measurement.operation(),
+            cause.as_ref(),
+        );
     }
     measurement.end(response.status());
     response

@@ -35,9 +35,6 @@ const OPTIONAL_READ_MAX: Duration = Duration::from_secs(1);
 /// How long after a signature a batch is committed without testing the key service first.
 const SIGNER_TRUSTED_FOR: Duration = Duration::from_millis(250);
 
-/// What is signed to test a key. No checkpoint, receipt or statement has this form.
-const PROBE: &[u8] = b"attestry/probe/v1";
-
 /// Why a process can no longer answer for its ledger. Nothing may be served then.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -103,7 +100,7 @@ impl Log {
     pub async fn probe_signers(&self) -> Result<(), SignError> {
         for (_, signer) in self.shared.signers.named() {
             if signer.is_external() {
-                signer.sign_async(PROBE).await?;
+                signer.sign_async(attestry_platform::keys::external::PROBE).await?;
             }
         }
         Ok(())
@@ -115,6 +112,15 @@ impl Log {
     /// What the key service reported.
     pub async fn require_signer(&self) -> Result<(), SignError> {
         self.shared.require_signer().await
+    }
+
+    /// Checks that nothing is known to keep the log from committing an entry.
+    ///
+    /// # Errors
+    /// As [`Log::append`].
+    pub async fn require_writable(&self) -> Result<(), LogError> {
+        self.shared.refuse_if_stopped()?;
+        self.shared.require_guard().await
     }
 
     /// Acknowledges and publishes a head that the ledger holds, whichever node committed it.
@@ -228,7 +234,7 @@ impl Shared {
     /// Without this, the first write of an outage would be committed and then reported as failed.
     async fn require_signer(&self) -> Result<(), SignError> {
         if self.signers.receipt.is_external() && !self.history.has_just_signed() {
-            self.signers.receipt.sign_async(PROBE).await?;
+            self.signers.receipt.sign_async(attestry_platform::keys::external::PROBE).await?;
             self.history.note_signer(true);
         }
         Ok(())

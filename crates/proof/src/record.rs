@@ -364,7 +364,7 @@ impl TypedRecord {
             Content::Setting { program, requested_by, setting } => {
                 let value = setting.value().map(|it| format!(" to {it}")).unwrap_or_default();
                 vec![
-                    ("Record", format!("the setting {} of {program} was changed{value}", setting.name())),
+                    ("Record", format!("a request to change the setting {} of {program}{value}", setting.name())),
                     ("Requested by the key", requested_by.to_string()),
                 ]
             }

@@ -21,7 +21,7 @@ const NAMES: [&str; 3] = ["note", "receipt", "service"];
 /// Gives the token the service's policy, and perhaps that for an import.
 fn grant(server: &Transit, may_import: bool) {
     let lines = MANUAL.lines().map(str::trim).filter(|line| line.starts_with("path \""));
-    let policy = Vec::from_iter(lines.take(if may_import { usize::MAX } else { 2 })).join("\n");
+    let policy = Vec::from_iter(lines.take(if may_import { usize::MAX } else { 3 })).join("\n");
     server.post("sys/policies/acl/attestry", &json!({ "policy": policy }));
 }
 
@@ -99,6 +99,8 @@ fn an_existing_log_imports_its_keys_survives_an_outage_and_is_backed_up_without_
     let scene = &released.scene;
     scene.join("pilot", "legal", "lena");
     scene.run("lena", &["export", &released.ids[0], "--out", &scene.at("pack.zip")]).exits(DONE);
+    let both = ["export", &released.ids[0], &released.ids[1], "--out", &scene.at("both.zip")];
+    scene.run("lena", &both).exits(DONE);
 
     server.stop();
     let revoke = ["key", "revoke", &scene.thumbprint("lena"), "--reason", "misuse"];
@@ -148,19 +150,31 @@ fn a_new_log_never_has_its_keys_and_an_outage_refuses_a_hold_without_logging_it(
     let empty = tempfile::tempdir().unwrap();
     let serve = ["serve", "--data", text(empty.path()), "--listen", "127.0.0.1:0"];
     attestry(&[&serve[..], &words(&options)].concat()).exits(USAGE).says("create the key");
-    for name in NAMES {
-        server.post(&format!("transit/keys/attestry-log-{name}"), &json!({ "type": "ed25519" }));
-    }
+    let create_keys = |server: &Transit| {
+        for name in NAMES {
+            server
+                .post(&format!("transit/keys/attestry-log-{name}"), &json!({ "type": "ed25519" }));
+        }
+    };
+    create_keys(&server);
     assert!(doctor(empty.path(), &words(&options))["signing-keys"].starts_with("ok"));
-    refuses_writes_in_an_outage(&server, &words(&options));
-    let replica = tempfile::tempdir().unwrap();
-    refuses_writes_in_an_outage(
-        &server,
-        &[&words(&options)[..], &["--replica", text(replica.path())]].concat(),
-    );
+    refuses_writes_in_an_outage(&server, &words(&options), Transit::freeze);
+
+    attestry(&[&serve[..], &words(&options)].concat())
+        .exits(USAGE)
+        .says("another log already signs");
+    assert!(doctor(empty.path(), &words(&options))["signing-keys"].starts_with("failed"));
+
+    let (server, replica) = (Transit::start(), tempfile::tempdir().unwrap());
+    grant(&server, false);
+    create_keys(&server);
+    let options =
+        [self::options(&server), vec!["--replica".to_owned(), text(replica.path()).to_owned()]]
+            .concat();
+    refuses_writes_in_an_outage(&server, &words(&options), Transit::stop);
 }
 
-fn refuses_writes_in_an_outage(server: &Transit, options: &[&str]) {
+fn refuses_writes_in_an_outage(server: &Transit, options: &[&str], fail: fn(&Transit)) {
     let scene = Scene::with(options);
     scene.open("pilot", "reviewed");
     scene.join("pilot", "contractor", "cara");
@@ -168,7 +182,7 @@ fn refuses_writes_in_an_outage(server: &Transit, options: &[&str]) {
     assert_eq!(files_with(&scene.path("log"), &[PEM_START.to_vec()]), [""; 0]);
 
     scene.join("pilot", "legal", "lena");
-    server.stop();
+    fail(server);
     // Longer than the log relies on its last signature.
     std::thread::sleep(std::time::Duration::from_millis(300));
     let hold = ["hold", "place", "--program", "pilot", "--submission", &id, "--matter", "m"];

@@ -18,6 +18,8 @@ use super::{
 
 /// The names of a log's keys.
 pub const NAMES: [&str; 3] = ["note", "receipt", "service"];
+/// What is signed to test a key. No checkpoint, receipt or statement has this form.
+pub const PROBE: &[u8] = b"attestry/probe/v1";
 const FILE_BYTES_MAX: usize = 1024;
 
 /// The file of a log's key.

@@ -53,6 +53,8 @@ fn header_value(what: &str, value: &str) -> Result<HeaderValue, RemoteError> {
 pub(super) enum Failure {
     /// Status 400, with the service's reason.
     Rejected(String),
+    /// Status 404.
+    Missing(RemoteError),
     Other(RemoteError),
 }
 
@@ -68,7 +70,7 @@ impl From<Failure> for RemoteError {
             Failure::Rejected(reason) => {
                 Self::Unsuitable(format!("the key service rejected a request: {reason}"))
             }
-            Failure::Other(error) => error,
+            Failure::Missing(error) | Failure::Other(error) => error,
         }
     }
 }
@@ -140,6 +142,11 @@ impl KeyClient {
         self.data(&self.send(&self.url, None).await?)
     }
 
+    /// Creates the key, of the default type.
+    pub async fn create(&self) -> Result<(), Failure> {
+        self.send(&self.url, Some(&serde_json::json!({}))).await.map(drop)
+    }
+
     /// The mount's public key for imports.
     pub async fn wrapping_key<T: DeserializeOwned>(&self) -> Result<T, Failure> {
         self.data(&self.send(&format!("{}/wrapping_key", self.mount_url), None).await?)
@@ -207,7 +214,12 @@ impl KeyClient {
                 Some(_) => format!("check {option}"),
             };
             let reason = format!("the key service refused {url} ({reason}); {advice}");
-            return Err(RemoteError::Unsuitable(reason).into());
+            let error = RemoteError::Unsuitable(reason);
+            return Err(if status == Some(StatusCode::NOT_FOUND) {
+                Failure::Missing(error)
+            } else {
+                error.into()
+            });
         }
     }
 

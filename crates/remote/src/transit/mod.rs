@@ -127,7 +127,7 @@ impl Transit {
         match self.decrypt(b"other", &ciphertext).await {
             Ok(_) => refuse("the server ignores associated data; upgrade it"),
             Err(Failure::Rejected(_)) => Ok(key.latest_version == 1),
-            Err(Failure::Other(error)) => Err(error),
+            Err(Failure::Missing(error) | Failure::Other(error)) => Err(error),
         }
     }
 
@@ -215,7 +215,7 @@ impl Transit {
         failure: Failure,
         otherwise: Option<KekError>,
     ) -> KekError {
-        if let Failure::Other(error) = failure {
+        if let Failure::Missing(error) | Failure::Other(error) = failure {
             return self.outage(error);
         }
         match self.key().await {

@@ -19,6 +19,8 @@ use super::client::{Failure, KeyClient, Token};
 use crate::{RemoteError, endpoint::Endpoint};
 
 const OPTION: &str = "--signing-keys";
+/// The key that signs nothing, and whose existence says that a log has the others.
+const MARKER: &str = "in-use";
 const VERSION: u32 = 1;
 /// Most messages in one request.
 const BATCH_MAX: usize = 256;
@@ -116,6 +118,26 @@ impl SigningKeys {
         })?;
         let is_exportable = key.exportable || key.allow_plaintext_backup;
         Ok(Description { key: public, is_exportable, is_imported: key.imported_key })
+    }
+
+    /// Whether a log has been created with these keys.
+    ///
+    /// # Errors
+    /// See [`RemoteError`].
+    pub async fn is_in_use(&self) -> Result<bool, RemoteError> {
+        match self.client(MARKER)?.read::<serde_json::Value>().await {
+            Ok(_) => Ok(true),
+            Err(Failure::Missing(_)) => Ok(false),
+            Err(failure) => Err(failure.into()),
+        }
+    }
+
+    /// Records in the key service that a log has these keys.
+    ///
+    /// # Errors
+    /// See [`RemoteError`].
+    pub async fn mark_in_use(&self) -> Result<(), RemoteError> {
+        Ok(self.client(MARKER)?.create().await?)
     }
 
     /// Imports a key as `name`, so that it can be neither exported nor rotated. A key of that name stays as it is.

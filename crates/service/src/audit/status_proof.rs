@@ -85,7 +85,7 @@ impl AuditService {
             reason: error.to_string(),
         })?;
         let signed = (self.kernel.log.origin(), subject, Hash::of(&payload));
-        let signature = self.sign_digest(signed, as_of.unix_seconds())?;
+        let signature = self.sign_digest(signed, as_of.unix_seconds()).await?;
         let mut proof = Attachments { payload: Some(payload), ..Attachments::default() }
             .encode(&SignedStatement::parse_entry(&signature)?)?;
         for index in entry.into_iter().chain(self.kernel.introductions(snapshot.head.size)) {

@@ -19,7 +19,6 @@ use crate::{
         access::Stated,
         authorize::{Action, Thing},
         refusal::Refusal,
-        safeguards::record::Rule,
         statements::StatementsAbout,
     },
 };
@@ -212,10 +211,8 @@ impl ClearanceService {
         self.identity.may_set_originals(caller, program)?;
         self.identity.require_program(program).await?;
         let setting = attestry_proof::record::Setting::RequiresApproval(required);
-        self.kernel.log_setting(caller.key.thumbprint(), program, setting).await?;
-        self.kernel.journal_setting(program, Rule::ApprovalRequired, required)?;
-        self.kernel.ledger.file_notes().set_requires_approval(program, required).await?;
-        Ok(())
+        let change = self.kernel.ledger.file_notes().set_requires_approval(program, required);
+        self.kernel.change_setting(caller.key.thumbprint(), program, setting, change).await
     }
 }
 

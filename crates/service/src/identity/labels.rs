@@ -61,11 +61,12 @@ impl IdentityService {
     ) -> Result<(), ServiceError> {
         let program = caller.program.as_str();
         self.kernel.authorize(Some(caller), Action::SetRetention, Thing::Program(program))?;
-        if is_title(title) {
-            let setting = attestry_proof::record::Setting::Title;
-            self.kernel.log_setting(caller.key.thumbprint(), program, setting).await?;
+        let change = self.set_title(program, title);
+        if !is_title(title) {
+            return change.await;
         }
-        self.set_title(program, title).await
+        let setting = attestry_proof::record::Setting::Title;
+        self.kernel.change_setting(caller.key.thumbprint(), program, setting, change).await
     }
 
     pub(crate) async fn set_title(&self, program: &str, title: &str) -> Result<(), ServiceError> {

@@ -9,7 +9,6 @@ use crate::{
     kernel::{
         authorize::{Action, Thing},
         refusal::Refusal,
-        safeguards::record::Rule,
     },
 };
 
@@ -77,12 +76,8 @@ impl IdentityService {
         self.may_set_originals(caller, program)?;
         self.require_program(program).await?;
         let setting = attestry_proof::record::Setting::AllowsOriginals(allowed);
-        self.kernel.log_setting(caller.key.thumbprint(), program, setting).await?;
-        self.kernel.journal_setting(program, Rule::OriginalsForbidden, !allowed)?;
-        if !self.kernel.ledger.people().set_allows_originals(program, allowed).await? {
-            return Err(ServiceError::NotFound { what: "program", id: program.to_owned() });
-        }
-        Ok(())
+        let change = self.kernel.ledger.people().set_allows_originals(program, allowed);
+        self.kernel.change_setting(caller.key.thumbprint(), program, setting, change).await
     }
 
     /// It shares the action of the retention period, which existing policy folders already permit.

@@ -108,14 +108,33 @@ impl IdentityService {
         if self.kernel.ledger.people().open_program(&program).await? {
             let opened = crate::kernel::security::Event::setting(new.name, "program-opened", true);
             self.kernel.report(opened, None);
-            // A statement of its own: a crash in between leaves a program that keeps everything.
-            return match new.retention_days {
-                None => Ok(program),
-                days => self.set_retention(caller, new.name, days).await,
-            };
+        } else if !self.lacks_only_retention(&new).await? {
+            let reason = format!("the program {:?} already exists", new.name);
+            return Err(ServiceError::Malformed { what: "program", reason });
         }
-        let reason = format!("the program {:?} already exists", new.name);
-        Err(ServiceError::Malformed { what: "program", reason })
+        match new.retention_days {
+            None => Ok(program),
+            days => self.set_retention(caller, new.name, days).await,
+        }
+    }
+
+    /// Whether the same request has created the program and then failed to log its retention period, which is a
+    /// statement of its own. Repeating the request completes it, as long as the program has no members.
+    async fn lacks_only_retention(&self, new: &NewProgram<'_>) -> Result<bool, ServiceError> {
+        let (known, ledger) = (self.program(new.name).await?, &self.kernel.ledger);
+        let profile = match &known.profile {
+            Some(sealed) => Some(self.kernel.open_profile(known.id, sealed).await?),
+            None => None,
+        };
+        Ok(new.retention_days.is_some()
+            && (known.clearance_policy.as_str(), known.allowed_risk)
+                == (new.clearance_policy, new.allowed_risk)
+            && profile.as_ref() == new.profile
+            && ledger
+                .entries_about(Subject::Submission(known.id), LeafIndex(0), 1)
+                .await?
+                .is_empty()
+            && ledger.people().keys_in(new.name, LeafIndex(0), 1).await?.is_empty())
     }
 
     /// Programs that the caller may see, by name, with what is sealed about them.

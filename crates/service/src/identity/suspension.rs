@@ -301,16 +301,13 @@ impl IdentityService {
 
     /// The journal comes first, so that a restore cannot lose a change that took effect.
     async fn change_access(&self, changes: Vec<AccessChange>) -> Result<(), ServiceError> {
-        let safeguards = Vec::from_iter(
-            changes.iter().cloned().map(|change| Safeguard::Access(record::Access { change })),
-        );
-        Safeguard::append_to(self.kernel.log.journal(), &safeguards)?;
-        self.log_access_changes(changes).await
+        self.log_access_changes(changes, true).await
     }
 
     pub(crate) async fn log_access_changes(
         &self,
         changes: Vec<AccessChange>,
+        needs_journal: bool,
     ) -> Result<(), ServiceError> {
         for change in changes {
             let description = change.describe();
@@ -325,9 +322,13 @@ impl IdentityService {
                     Event::setting(program, "sign-in-within-hours", *within_hours)
                 }
             };
+            let safeguard =
+                needs_journal.then(|| Safeguard::Access(record::Access { change: change.clone() }));
             let record =
                 self.kernel.typed_record(None, Content::Access(change), (vec![], vec![])).await?;
-            self.kernel.report(event, Some(self.kernel.append(record).await?.index));
+            let logged =
+                self.kernel.append_with(vec![(record, None)], Vec::from_iter(safeguard)).await?;
+            self.kernel.report(event, logged.last().map(|it| it.index));
             tracing::info!("{description}");
         }
         self.kernel.read_restrictions().await

@@ -4,7 +4,7 @@
 use attestry_store::ledger::KeyRecord;
 
 use super::IdentityService;
-use crate::{ServiceError, boxed, kernel::safeguards::record::Rule};
+use crate::{ServiceError, boxed};
 
 impl IdentityService {
     /// # Errors
@@ -31,11 +31,7 @@ impl IdentityService {
         self.may_set_originals(caller, program)?;
         self.require_program(program).await?;
         let setting = attestry_proof::record::Setting::RequiresDecisions(required);
-        self.kernel.log_setting(caller.key.thumbprint(), program, setting).await?;
-        self.kernel.journal_setting(program, Rule::DecisionsRequired, required)?;
-        if !self.kernel.ledger.file_notes().set_requires_decisions(program, required).await? {
-            return Err(ServiceError::NotFound { what: "program", id: program.to_owned() });
-        }
-        Ok(())
+        let change = self.kernel.ledger.file_notes().set_requires_decisions(program, required);
+        self.kernel.change_setting(caller.key.thumbprint(), program, setting, change).await
     }
 }

@@ -165,12 +165,9 @@ impl IdentityService {
             Some(secret) => self.has_only_slots(secret).await?,
             None => false,
         };
-        if !is_closed {
-            self.retire_wrapped(thumbprint, id, Some(&record)).await?;
-        }
-        if is_closed
-            || !self.kernel.ledger.accounts().put_wrapped_key(&record, WRAPPED_KEYS_MAX).await?
-        {
+        let retired = self.retirement(thumbprint, id, Some(&record)).await?;
+        let put = self.kernel.ledger.accounts().put_wrapped_key(&record, WRAPPED_KEYS_MAX);
+        if is_closed || !self.kernel.journaled(retired, put).await? {
             return Err(malformed(format!(
                 "a key can have at most {WRAPPED_KEYS_MAX} sign-in methods, and a passkey secret serves \
                  one key; remove a method or create another passkey"
@@ -198,29 +195,26 @@ impl IdentityService {
         id: Hash,
     ) -> Result<(), ServiceError> {
         self.kernel.authorize(Some(caller), Action::RotateKey, Thing::Key(caller))?;
-        self.retire_wrapped(caller.key.thumbprint(), id, None).await?;
-        match self.kernel.ledger.accounts().remove_wrapped_key(caller.key.thumbprint(), id).await? {
+        let retired = self.retirement(caller.key.thumbprint(), id, None).await?;
+        let remove = self.kernel.ledger.accounts().remove_wrapped_key(caller.key.thumbprint(), id);
+        match self.kernel.journaled(retired, remove).await? {
             true => Ok(()),
             false => Err(ServiceError::NotFound { what: "wrapped key", id: id.to_hex() }),
         }
     }
 
-    /// Journals the end of a wrapped key, so that a restore does not bring it back.
-    async fn retire_wrapped(
+    /// The journal's record of the end of a wrapped key, which keeps a restore from bringing it back.
+    async fn retirement(
         &self,
         key: Thumbprint,
         id: Hash,
         successor: Option<&WrappedKeyRecord>,
-    ) -> Result<(), ServiceError> {
+    ) -> Result<Option<crate::kernel::safeguards::Safeguard>, ServiceError> {
         let stored = self.kernel.ledger.accounts().wrapped_key(id).await?;
         let version =
             stored.filter(|it| it.thumbprint == key).map(|it| Retired::version_of_wrapped_key(&it));
-        match version
-            .filter(|version| Some(*version) != successor.map(Retired::version_of_wrapped_key))
-        {
-            Some(version) => self.kernel.journal_retirement(version),
-            None => Ok(()),
-        }
+        let kept = successor.map(Retired::version_of_wrapped_key);
+        Ok(version.filter(|version| Some(*version) != kept).map(Retired::record))
     }
 
     pub(super) async fn store_again(

@@ -9,8 +9,12 @@ use attestry_proof::{
     cose::{ContentType, Header, SignedStatement, Subject},
     format::Feature,
     key::Thumbprint,
-    payload::{Announcement, Payload, fields::Salt, status::Status},
-    record::{Content, TypedRecord},
+    payload::{
+        Announcement, Payload,
+        fields::{KeyId, Salt},
+        status::Status,
+    },
+    record::{Content, Setting, TypedRecord},
     size::{LeafIndex, TreeSize},
 };
 use attestry_store::ledger::{Candidate, EntryRecord};
@@ -19,7 +23,12 @@ use uuid::Uuid;
 use super::{
     Kernel,
     own_ids::{is_own_id, own_id},
+    safeguards::{
+        Safeguard,
+        record::{self, Rule},
+    },
     sealing::record_id,
+    security::Event,
     state::Changes,
 };
 use crate::{ServiceError, boxed};
@@ -50,18 +59,29 @@ impl Kernel {
         self.sealed_entry(Subject::Submission(id), id, &bytes, changes).await
     }
 
-    /// Logs that a member changes a program's setting. Call it before the change, so that none goes unrecorded.
-    pub(crate) async fn log_setting(
+    /// Changes a program's setting. The request is logged first, so that no change goes unrecorded.
+    pub(crate) async fn change_setting(
         &self,
         by: Thumbprint,
         program: &str,
-        setting: attestry_proof::record::Setting,
+        setting: Setting,
+        change: impl Future<Output = Result<impl Sized, impl Into<ServiceError>>>,
     ) -> Result<(), ServiceError> {
-        let event = super::security::Event::setting(program, setting.name(), setting.value());
-        let requested_by = attestry_proof::payload::fields::KeyId(by);
-        let content = Content::Setting { program: program.to_owned(), requested_by, setting };
+        let content =
+            Content::Setting { program: program.to_owned(), requested_by: KeyId(by), setting };
         let record = Box::pin(self.typed_record(None, content, (vec![], vec![]))).await?;
-        self.report(event, Some(self.append(record).await?.index));
+        let index = self.append(record).await?.index;
+        let rule = match setting {
+            Setting::AllowsOriginals(allowed) => Some((Rule::OriginalsForbidden, !allowed)),
+            Setting::RequiresDecisions(required) => Some((Rule::DecisionsRequired, required)),
+            Setting::RequiresApproval(required) => Some((Rule::ApprovalRequired, required)),
+            _ => None,
+        };
+        let safeguard = rule.map(|(rule, is_on)| {
+            Safeguard::Setting(record::Setting { program: program.to_owned(), rule, is_on })
+        });
+        self.journaled(safeguard, change).await?;
+        self.report(Event::setting(program, setting.name(), setting.value()), Some(index));
         Ok(())
     }
 

@@ -4,6 +4,7 @@
 //! A record is durable before its entry is committed, because from then on any node may acknowledge the entry. If the
 //! entry is refused, a second record says so. Payloads are encrypted as in the ledger, under keys that backups have.
 
+mod attempt;
 pub(crate) mod check;
 pub(super) mod index;
 pub(crate) mod record;
@@ -20,7 +21,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use tokio::sync::MutexGuard;
 use uuid::Uuid;
 
-use self::index::JournalFacts;
+use self::{attempt::not_journaled, index::JournalFacts};
 pub(crate) use self::{index::ErasedClaim, record::Safeguard};
 use super::{Kernel, own_ids::REFUSED_FILES};
 use crate::ServiceError;
@@ -107,23 +108,6 @@ impl Kernel {
         Ok(Some(record))
     }
 
-    /// Call it before the setting changes.
-    pub(crate) fn journal_setting(
-        &self,
-        program: &str,
-        rule: record::Rule,
-        is_on: bool,
-    ) -> Result<(), ServiceError> {
-        let setting = record::Setting { program: program.to_owned(), rule, is_on };
-        Ok(Safeguard::append_to(self.log.journal(), &[Safeguard::Setting(setting)])?)
-    }
-
-    /// Call it before the passkey, passphrase or webhook with this version is removed or replaced.
-    pub(crate) fn journal_retirement(&self, version: Hash) -> Result<(), ServiceError> {
-        let retired = Safeguard::Retired(record::Retired { version: Digest(version) });
-        Ok(Safeguard::append_to(self.log.journal(), &[retired])?)
-    }
-
     /// Appends to the log, after journaling the entry if a restore must not undo it.
     pub(crate) async fn append(&self, candidate: Candidate) -> Result<Logged, LogError> {
         Ok(self
@@ -138,26 +122,40 @@ impl Kernel {
         &self,
         entries: Vec<(Candidate, Option<Uuid>)>,
     ) -> Result<Vec<Logged>, LogError> {
-        let needs_journal = |(candidate, amended): &&(Candidate, Option<Uuid>)| {
-            amended.is_some() || is_event(candidate) || candidate.effects.iter().any(is_safeguarded)
-        };
-        let safeguarded = Vec::from_iter(entries.iter().filter(needs_journal));
-        let mut refusals = Vec::new();
-        if !safeguarded.is_empty() {
-            // Boxed, so that the many other statements have a small future.
-            refusals = Box::pin(self.journal(&safeguarded)).await.map_err(|error| {
-                tracing::error!(%error, "a statement was refused because it could not be journaled");
-                LogError::NotCommitted(error.to_string())
-            })?;
+        self.append_with(entries, Vec::new()).await
+    }
+
+    /// As [`Self::append_all`]. It also journals `records`, which say what the entries change.
+    pub(crate) async fn append_with(
+        &self,
+        entries: Vec<(Candidate, Option<Uuid>)>,
+        mut records: Vec<Safeguard>,
+    ) -> Result<Vec<Logged>, LogError> {
+        let mut journaled = Vec::new();
+        for (candidate, amended) in &entries {
+            if amended.is_some()
+                || is_event(candidate)
+                || candidate.effects.iter().any(is_safeguarded)
+            {
+                // Boxed, so that the many other statements have a small future.
+                let own = Box::pin(self.journal_records(candidate, *amended)).await;
+                let own = own.map_err(not_journaled)?;
+                journaled.extend((!own.is_empty()).then_some(Digest(candidate.leaf_hash)));
+                records.extend(own);
+            }
         }
+        let attempt = self.begin_attempt(&records).await?;
+        drop(records);
         let mut events = Vec::new();
         for (at, (candidate, _)) in entries.iter().enumerate() {
             let own = super::security::Event::of_effects(&candidate.effects).into_iter();
             events.extend(own.map(|event| (at, candidate.issued_at, candidate.leaf_hash, event)));
         }
-        let lifting =
-            entries.iter().find(|(candidate, _)| candidate.effects.iter().any(lifts_a_restriction));
-        let lifting = lifting.map(|(candidate, _)| (candidate.issued_at, candidate.leaf_hash));
+        let is_lifting =
+            entries.iter().any(|(candidate, _)| candidate.effects.iter().any(lifts_a_restriction));
+        let is_journaled = |it: &Candidate| journaled.is_empty() || journaled[0].0 == it.leaf_hash;
+        let first = entries.iter().map(|(candidate, _)| candidate).find(|it| is_journaled(it));
+        let first = first.map(|candidate| (candidate.issued_at, candidate.leaf_hash));
         let candidates = entries.into_iter().map(|(candidate, _)| candidate).collect();
         let logged = self.log.append_all(candidates).await;
         for (at, issued_at, leaf, event) in events {
@@ -170,40 +168,23 @@ impl Kernel {
                 self.report(event, index);
             }
         }
-        // After other failures, a restriction stays journaled, because a concurrent retry may be logging it.
-        let is_refused = match (&logged, lifting) {
-            (Err(LogError::Stale(_)), _) => true,
-            (Err(_), Some((issued_at, leaf))) => {
-                !matches!(self.ledger.find_statement(issued_at, leaf).await, Ok(Some(_)))
+        match (&logged, first.filter(|_| attempt.is_some())) {
+            (Err(LogError::Stale(_)), _) => {
+                let refused = |leaf| Safeguard::Refused(record::Refused { leaf });
+                self.journal_refusals(&Vec::from_iter(journaled.into_iter().map(refused)));
             }
-            _ => false,
-        };
-        if !refusals.is_empty()
-            && is_refused
-            && let Err(error) = Safeguard::append_to(self.log.journal(), &refusals)
-        {
-            tracing::warn!(%error, "a refusal could not be journaled");
+            (Err(error), Some((issued_at, leaf))) => {
+                let is_refused = match self.ledger.find_statement(issued_at, leaf).await {
+                    Ok(Some(_)) => false,
+                    Ok(None) if !matches!(error, LogError::Stopped(_)) => true,
+                    // The entry may have been committed. In doubt, a restore keeps the restriction.
+                    _ => is_lifting,
+                };
+                self.cancel(attempt.filter(|_| is_refused));
+            }
+            _ => {}
         }
         logged
-    }
-
-    /// Journals the entries in one write. Returns the records that cancel it if the log refuses them.
-    async fn journal(
-        &self,
-        entries: &[&(Candidate, Option<Uuid>)],
-    ) -> Result<Vec<Safeguard>, ServiceError> {
-        let (mut records, mut refusals) = (Vec::new(), Vec::new());
-        for (candidate, amended) in entries {
-            let own = self.journal_records(candidate, *amended).await?;
-            if !own.is_empty() {
-                refusals.push(Safeguard::Refused(record::Refused {
-                    leaf: Digest(candidate.leaf_hash),
-                }));
-            }
-            records.extend(own);
-        }
-        Safeguard::append_to(self.log.journal(), &records)?;
-        Ok(refusals)
     }
 
     async fn journal_records(

@@ -109,8 +109,8 @@ impl NotificationsService {
         let sealed = self.seal_beside(under, &webhook_bound(under), &registered).await?;
         let registered_at = self.kernel.now();
         let record = WebhookRecord { recipient, under, sealed, registered_at };
-        self.retire_webhook(recipient).await?;
-        self.kernel.ledger.webhooks().keep_webhook(&record).await?;
+        let retired = self.webhook_retirement(recipient).await?;
+        self.kernel.journaled(retired, self.kernel.ledger.webhooks().keep_webhook(&record)).await?;
         Ok((WebhookTold { url, registered_at }, secret))
     }
 
@@ -143,8 +143,12 @@ impl NotificationsService {
             Thing::Program(&caller.program),
         )?;
         let key = caller.key.thumbprint();
-        self.retire_webhook(key).await?;
-        match self.kernel.ledger.webhooks().drop_webhook(key).await? {
+        let retired = self.webhook_retirement(key).await?;
+        match self
+            .kernel
+            .journaled(retired, self.kernel.ledger.webhooks().drop_webhook(key))
+            .await?
+        {
             true => Ok(()),
             false => {
                 Err(ServiceError::NotFound { what: "webhook for the key", id: key.to_string() })
@@ -152,12 +156,13 @@ impl NotificationsService {
         }
     }
 
-    /// Journals the end of the recipient's webhook, so that a restore does not bring it back.
-    async fn retire_webhook(&self, recipient: Thumbprint) -> Result<(), ServiceError> {
-        match self.kernel.ledger.webhooks().webhook(recipient).await? {
-            Some(record) => self.kernel.journal_retirement(Retired::version_of_webhook(&record)),
-            None => Ok(()),
-        }
+    /// The journal's record of the end of the recipient's webhook, which keeps a restore from bringing it back.
+    async fn webhook_retirement(
+        &self,
+        recipient: Thumbprint,
+    ) -> Result<Option<crate::kernel::safeguards::Safeguard>, ServiceError> {
+        let webhook = self.kernel.ledger.webhooks().webhook(recipient).await?;
+        Ok(webhook.map(|it| Retired::record(Retired::version_of_webhook(&it))))
     }
 
     async fn open_webhook(&self, record: &WebhookRecord) -> Result<Registered, ServiceError> {

@@ -134,20 +134,29 @@ impl PortalService {
             created_at: self.kernel.now(),
         };
         let (by, known) = (admin.key.thumbprint(), self.service_accounts(admin, program).await?);
+        let log_token = async |account: Uuid| {
+            let event = AdminEvent::ServiceToken {
+                program: program_name(program)?,
+                account: Digest(recipient(account).0),
+                token: Digest(Hash::of(token_digest(&token).as_bytes())),
+                by: KeyId(by),
+            };
+            self.kernel.log_event(event, vec![unchanged(admin)]).await
+        };
+        // Logged first, so that a refused request leaves the old token working.
+        let expected = known.iter().find(|known| known.name == name).map_or(new.id, |it| it.id);
+        log_token(expected).await?;
         self.kernel.ledger.portal().put_account(&new, by, self.kernel.log.head().size.0).await?;
         let account = self.account_named(admin, program, name).await?;
         if known.iter().any(|known| known.id == account.id && known.token_digest.is_none()) {
             // The webhook of a token that ended with its issuer's key.
             self.kernel.ledger.webhooks().drop_webhook(recipient(account.id)).await?;
         }
-        // No one has the token until this is logged.
-        let event = AdminEvent::ServiceToken {
-            program: program_name(program)?,
-            account: Digest(recipient(account.id).0),
-            token: Digest(Hash::of(token_digest(&token).as_bytes())),
-            by: KeyId(by),
-        };
-        self.kernel.log_event(event, vec![unchanged(admin)]).await?;
+        // No one has the token yet. If the issuer's key has changed meanwhile, the log refuses this, and no one gets it.
+        let issuer = self.kernel.ledger.key(by).await?;
+        if account.id != expected || issuer.is_none_or(|it| it.version != admin.version) {
+            log_token(account.id).await?;
+        }
         let mut webhook_secret = None;
         if let Some(url) = url {
             let kept = self.notifications.keep_webhook((recipient(account.id), account.id), url);

@@ -35,6 +35,6 @@ impl Service {
                 AccessChange::SignInRequired { .. } => recovered.sign_in_requirements += 1,
             }
         }
-        self.identity.log_access_changes(lost).await
+        self.identity.log_access_changes(lost, false).await
     }
 }

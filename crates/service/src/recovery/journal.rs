@@ -47,6 +47,8 @@ impl<'a> Sorted<'a> {
                 Safeguard::Access(it) => sorted.access_changes.push(it),
                 Safeguard::Setting(it) => sorted.settings.push(it),
                 Safeguard::Retired(it) => sorted.retirements.push(it),
+                // `Safeguard::in_force` has dropped its records.
+                Safeguard::Cancelled(_) => {}
                 // Cancels every kind that `Kernel::append` writes for an entry.
                 Safeguard::Refused(refused) => {
                     sorted.statements.retain(|it| it.leaf != refused.leaf);
@@ -74,8 +76,8 @@ impl Safeguards {
     /// The journal fails, or has a record that this version does not know.
     pub fn read(journal: &dyn Journal) -> Result<Self, ServiceError> {
         let mut read = Self::default();
-        for bytes in journal.safeguards()? {
-            match Safeguard::parse(&bytes)? {
+        for record in Safeguard::in_force(journal.safeguards()?) {
+            match record? {
                 Some(record) => read.records.push(record),
                 None => read.complete_from = read.records.len(),
             }

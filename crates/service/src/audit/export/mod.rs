@@ -180,7 +180,7 @@ impl AuditService {
     ///
     /// # Errors
     /// [`ServiceError::Sign`].
-    pub(super) fn sign_digest(
+    pub(super) async fn sign_digest(
         &self,
         (origin, subject, digest): (&str, SubmissionId, Hash),
         issued_at: i64,
@@ -195,7 +195,7 @@ impl AuditService {
             content_type: ContentType::Pack,
         };
         let unsigned = UnsignedStatement::new(header, digest)?;
-        let signature = service.sign(&unsigned.to_be_signed())?;
+        let signature = service.sign_async(&unsigned.to_be_signed()).await?;
         Ok(unsigned.attach(signature).entry_bytes())
     }
 }

@@ -55,31 +55,48 @@ impl AuditService {
             let lines = natives.lines(&dossier, &people, pack::FILES);
             load_file = (production::header() + &lines).into_bytes();
         }
-        self.finish_pack(&mut dossier, pack, (&load_file, Vec::new())).map(drop)
+        let pack = Unsigned::new(dossier, pack, &load_file, Vec::new())?;
+        let signature = runtime.block_on(pack.sign(self)).map_err(io::Error::other)?;
+        pack.finish(&signature).map(drop)
     }
 
     pub(super) async fn require_sendable(&self, dossier: &Dossier) -> Result<(), ServiceError> {
         let record = self.kernel.ledger.submission(dossier.index.subject.0).await?;
         record.map_or(Ok(()), |record| require_sendable(dossier, &record))
     }
+}
 
-    /// Ends a pack with its load file, signature and index. The index also lists the files stored `elsewhere`.
-    pub(super) fn finish_pack<W: Write>(
-        &self,
-        dossier: &mut Dossier,
+/// A pack that lacks only its signature and its index.
+pub(super) struct Unsigned<W: Write> {
+    pub dossier: Dossier,
+    pack: PackWriter<W>,
+    index: Vec<u8>,
+}
+
+impl<W: Write> Unsigned<W> {
+    /// Adds the load file. The index also lists the files stored `elsewhere`.
+    pub(super) fn new(
+        mut dossier: Dossier,
         mut pack: PackWriter<W>,
-        (load_file, elsewhere): (&[u8], Vec<PackFile>),
-    ) -> io::Result<W> {
+        load_file: &[u8],
+        elsewhere: Vec<PackFile>,
+    ) -> io::Result<Self> {
         pack.add(pack::LOAD_FILE, load_file)?;
-        let index = &mut dossier.index;
-        index.files = [pack.written(), elsewhere].concat();
-        index.files.sort_by(|a, b| a.path.cmp(&b.path));
-        let json = index.to_json();
-        let signed = (index.origin.as_str(), index.subject, Hash::of(&json));
-        let signature = self.sign_digest(signed, dossier.as_of.unix_seconds());
-        pack.add(pack::SIGNATURE, &signature.map_err(io::Error::other)?)?;
-        pack.add(pack::INDEX, &json)?;
-        pack.finish()
+        dossier.index.files = [pack.written(), elsewhere].concat();
+        dossier.index.files.sort_by(|a, b| a.path.cmp(&b.path));
+        Ok(Self { index: dossier.index.to_json(), dossier, pack })
+    }
+
+    pub(super) async fn sign(&self, service: &AuditService) -> Result<Vec<u8>, ServiceError> {
+        let Dossier { index, as_of, .. } = &self.dossier;
+        let signed = (index.origin.as_str(), index.subject, Hash::of(&self.index));
+        service.sign_digest(signed, as_of.unix_seconds()).await
+    }
+
+    pub(super) fn finish(mut self, signature: &[u8]) -> io::Result<W> {
+        self.pack.add(pack::SIGNATURE, signature)?;
+        self.pack.add(pack::INDEX, &self.index)?;
+        self.pack.finish()
     }
 }
 

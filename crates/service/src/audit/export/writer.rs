@@ -27,11 +27,12 @@ use attestry_proof::{
     },
 };
 use attestry_store::sets::try_in_sets;
+use futures_util::future::try_join_all;
 use sha2::{Digest as _, Sha256};
 use tokio::runtime::Handle;
 use uuid::Uuid;
 
-use super::stream::require_sendable;
+use super::stream::{Unsigned, require_sendable};
 use super::{
     CombinedPack,
     gather::Gathering,
@@ -176,7 +177,8 @@ impl<W: Write> Writer<'_, W> {
             index.signed_subject().ok_or_else(|| io::Error::other("the pack is empty"))?;
         let json = index.to_json();
         let signed = (index.origin.as_str(), subject, Hash::of(&json));
-        let signature = self.service.sign_digest(signed, as_of.unix_seconds());
+        let signature =
+            self.runtime.block_on(self.service.sign_digest(signed, as_of.unix_seconds()));
         archive.add(combined::SIGNATURE, &signature.map_err(io::Error::other)?)?;
         archive.add(combined::INDEX, &json)?;
         self.archive.finish().map(drop)
@@ -190,12 +192,18 @@ impl<W: Write> Writer<'_, W> {
     ) -> io::Result<()> {
         let ids = Vec::from_iter(batch.iter().map(|(id, _)| *id));
         self.records = None;
-        for (at, (id, member)) in batch.into_iter().enumerate() {
+        // A key service signs the indexes of many members in one request.
+        let (is_external, mut unsigned) =
+            (self.service.kernel.log.signers().service.is_external(), Vec::new());
+        for (id, member) in batch {
+            let may_wait = is_external && member.is_some();
             match members.complete(id, member).map_err(io::Error::other)? {
                 Ok(member) => {
                     summary.add(&member.content.dossier, &member.people)?;
-                    self.write_member(member, &ids[at..])?;
-                    self.pack.progress.lock().written += 1;
+                    unsigned.push(self.write_member(member, &ids)?);
+                    if !may_wait {
+                        self.add_members(std::mem::take(&mut unsigned), &ids)?;
+                    }
                 }
                 Err(error) => {
                     members.leave_out(id, error)?;
@@ -203,16 +211,32 @@ impl<W: Write> Writer<'_, W> {
                 }
             }
         }
+        self.add_members(unsigned, &ids)
+    }
+
+    /// Signs the members' own packs, and adds them.
+    fn add_members(&mut self, members: Vec<Unsigned<Vec<u8>>>, batch: &[Uuid]) -> io::Result<()> {
+        let signatures = self.wait(try_join_all(members.iter().map(|it| it.sign(self.service))))?;
+        for (member, signature) in members.into_iter().zip(signatures) {
+            self.require_sendable(&member.dossier, batch)?;
+            let path = member_path(member.dossier.index.subject);
+            self.archive.add(&path, &member.finish(&signature)?)?;
+            self.pack.progress.lock().written += 1;
+        }
         Ok(())
     }
 
-    /// Fails if the first of these members may no longer be sent. The others are looked up with it.
-    fn require_sendable(&mut self, dossier: &Dossier, next: &[Uuid]) -> io::Result<()> {
+    /// Fails if the member may no longer be sent. The others of its batch are looked up with it.
+    fn require_sendable(&mut self, dossier: &Dossier, batch: &[Uuid]) -> io::Result<()> {
         if self.records.as_ref().is_none_or(|(at, _)| at.elapsed() > RECORD_AGE_MAX) {
-            self.records = Some((Instant::now(), self.wait(self.service.kernel.records_of(next))?));
+            self.records =
+                Some((Instant::now(), self.wait(self.service.kernel.records_of(batch))?));
         }
-        let mut own =
-            self.records.iter().flat_map(|(_, records)| records).filter(|it| it.id == next[0]);
+        let mut own = self
+            .records
+            .iter()
+            .flat_map(|(_, records)| records)
+            .filter(|it| it.id == dossier.index.subject.0);
         own.try_for_each(|record| require_sendable(dossier, record)).map_err(io::Error::other)
     }
 
@@ -238,14 +262,13 @@ impl<W: Write> Writer<'_, W> {
         Ok(())
     }
 
-    /// `next` has its ID, and those of the rest of its batch.
+    /// Writes the member's files and policies, and returns its own pack.
     fn write_member(
         &mut self,
         Member { mut content, people, files, archive }: Member,
-        next: &[Uuid],
-    ) -> io::Result<()> {
-        let (service, id, dossier) =
-            (self.service, content.dossier.index.subject, &mut content.dossier);
+        batch: &[Uuid],
+    ) -> io::Result<Unsigned<Vec<u8>>> {
+        let (id, dossier) = (content.dossier.index.subject, &mut content.dossier);
         let mut listed = Vec::new();
         for (name, (bytes, digest)) in &content.policies {
             let path = format!("{}{name}", pack::POLICIES);
@@ -254,7 +277,7 @@ impl<W: Write> Writer<'_, W> {
             }
             listed.push(PackFile { path, size: bytes.len() as u64, sha256: Digest(*digest) });
         }
-        self.require_sendable(dossier, next)?;
+        self.require_sendable(dossier, batch)?;
         self.natives.ahead = files;
         let mut md5 = BTreeMap::new();
         for mut native in dossier.natives() {
@@ -264,15 +287,15 @@ impl<W: Write> Writer<'_, W> {
             md5.insert(native.sha256, digest);
             listed.push(PackFile { path, size: native.size, sha256: Digest(native.sha256) });
         }
-        self.require_sendable(dossier, next)?;
         let load_file = dossier.load_file(md5);
-        let bytes = service.finish_pack(dossier, archive, (&load_file, listed))?;
+        let unsigned = Unsigned::new(content.dossier, archive, &load_file, listed)?;
+        let dossier = &unsigned.dossier;
         let lines = match self.pack.gathering.is_production() {
             true => self.natives.lines(dossier, &people, &natives_of(id)),
             false => dossier.evidence.combined_load_lines(&dossier.index, &dossier.custody),
         };
         self.load_file.push(lines.as_str().into());
-        self.archive.add(&member_path(id), &bytes)
+        Ok(unsigned)
     }
 
     /// Genesis and the checkpoint, and the statements about the case, hold, release or the person's keys.

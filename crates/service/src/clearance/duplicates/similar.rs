@@ -187,8 +187,8 @@ impl ClearanceService {
             }
         }
         let lifted = Safeguard::Lifted(record::Lifted { file: Digest(fingerprint) });
-        Safeguard::append_to(self.kernel.log.journal(), &[lifted])?;
-        self.decide_again(self.intake.lift(fingerprint, sha256, caused).await?).await;
+        let lift = self.intake.lift(fingerprint, sha256, caused);
+        self.decide_again(self.kernel.journaled(Some(lifted), lift).await?).await;
         Ok(())
     }
 }

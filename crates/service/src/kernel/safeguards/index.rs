@@ -1,7 +1,7 @@
 //! What requests need to know from the safeguards journal, because a restore or an erasure took it from the ledger.
 //!
 //! Each lookup first reads the records that any node has appended since the last one. So the index is never stale, and a
-//! process parses each record only once.
+//! process parses each record only once. Only a cancelled attempt, which takes an outage, makes it start over.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
@@ -74,9 +74,13 @@ impl JournalIndex {
         journal: &dyn Journal,
     ) -> Result<MutexGuard<'_, JournalFacts>, ServiceError> {
         let mut facts = self.0.lock().await;
-        let (records, next) = journal.safeguards_from(facts.position)?;
-        for bytes in records {
-            facts.add(&bytes)?;
+        let (mut records, mut next) = journal.safeguards_from(facts.position)?;
+        if facts.position > 0 && !Safeguard::cancelled_by(&records).is_empty() {
+            *facts = JournalFacts::default();
+            (records, next) = journal.safeguards_from(0)?;
+        }
+        for record in Safeguard::in_force(records) {
+            facts.add(record?)?;
         }
         facts.position = next;
         Ok(facts)
@@ -84,8 +88,8 @@ impl JournalIndex {
 }
 
 impl JournalFacts {
-    fn add(&mut self, bytes: &[u8]) -> Result<(), ServiceError> {
-        match Safeguard::parse(bytes)? {
+    fn add(&mut self, record: Option<Safeguard>) -> Result<(), ServiceError> {
+        match record {
             Some(Safeguard::Statement(record)) => {
                 let statement = record.parse_entry()?;
                 let header = statement.header();
@@ -204,7 +208,7 @@ mod tests {
     use base64::{Engine as _, engine::general_purpose::STANDARD};
 
     use super::*;
-    use crate::kernel::safeguards::record::{Refused, Statement};
+    use crate::kernel::safeguards::record::{Cancelled, Refused, Statement};
 
     const FILE: Hash = Hash([9; 32]);
 
@@ -285,6 +289,19 @@ mod tests {
             payload: String::new(),
             under: None,
         })
+    }
+
+    #[tokio::test]
+    async fn cancelling_an_attempt_leaves_a_concurrent_retry_in_force() {
+        let (journal, index) = (Counting::default(), JournalIndex::default());
+        let revocation = [statement(ContentType::KeyRevoked, key(1), 1)];
+        for attempt in [1, 2] {
+            Safeguard::append_attempt(&journal, attempt, &revocation).unwrap();
+        }
+        for (cancels, is_revoked) in [(3, true), (1, true), (2, false)] {
+            Safeguard::append_to(&journal, &[Safeguard::Cancelled(Cancelled { cancels })]).unwrap();
+            assert_eq!(index.current(&journal).await.unwrap().is_revoked(key(1)), is_revoked);
+        }
     }
 
     #[tokio::test]

@@ -1,5 +1,7 @@
 //! The records of the safeguards journal. Their JSON is a stored format, so names and the order of fields never change.
 
+use std::collections::BTreeSet;
+
 use attestry_log::journal::{GAP, Journal, JournalError};
 use attestry_proof::{
     cose::SignedStatement,
@@ -35,6 +37,7 @@ pub(crate) enum Safeguard {
     Setting(Setting),
     Retired(Retired),
     Refused(Refused),
+    Cancelled(Cancelled),
     Restored(Restored),
 }
 
@@ -159,6 +162,10 @@ pub(crate) struct Retired {
 }
 
 impl Retired {
+    pub(crate) const fn record(version: Hash) -> Safeguard {
+        Safeguard::Retired(Self { version: Digest(version) })
+    }
+
     /// A passkey's record is sealed again when the service learns its public key, so its ciphertext is left out.
     pub(crate) fn version_of_wrapped_key(record: &WrappedKeyRecord) -> Hash {
         let sealed: &[u8] = if record.is_passkey { &[] } else { &record.sealed };
@@ -177,6 +184,25 @@ pub(crate) struct Refused {
     pub leaf: Digest,
 }
 
+/// The change whose records have this `attempt` failed, so they count for nothing.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Cancelled {
+    pub cancels: u64,
+}
+
+/// A record, and the attempt that wrote it.
+#[derive(Serialize)]
+struct Attempted<'a> {
+    #[serde(flatten)]
+    record: &'a Safeguard,
+    attempt: u64,
+}
+
+#[derive(Deserialize)]
+struct AttemptOf {
+    attempt: Option<u64>,
+}
+
 /// A restore applied all earlier records, and the log continued from this head under this origin.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Restored {
@@ -187,16 +213,39 @@ pub(crate) struct Restored {
 
 impl Safeguard {
     pub(crate) fn append_to(journal: &dyn Journal, records: &[Self]) -> Result<(), JournalError> {
-        if records.is_empty() {
-            return Ok(());
-        }
-        // Serializing fails only for maps with keys that are not strings.
-        let encode = |record: &Self| serde_json::to_vec(record).unwrap_or_default();
-        journal.append_safeguards(&records.iter().map(encode).collect::<Vec<_>>())
+        append(journal, records.iter())
+    }
+
+    /// Appends records that a [`Cancelled`] can name.
+    pub(super) fn append_attempt(
+        journal: &dyn Journal,
+        attempt: u64,
+        records: &[Self],
+    ) -> Result<(), JournalError> {
+        append(journal, records.iter().map(|record| Attempted { record, attempt }))
+    }
+
+    /// The attempts that these records cancel.
+    pub(super) fn cancelled_by(stored: &[Vec<u8>]) -> BTreeSet<u64> {
+        let own = stored.iter().filter(|bytes| bytes.starts_with(br#"{"type":"cancelled""#));
+        own.filter_map(|bytes| Some(serde_json::from_slice::<Cancelled>(bytes).ok()?.cancels))
+            .collect()
+    }
+
+    /// Parses the records that were not cancelled. `None` stands for a gap.
+    pub(crate) fn in_force(
+        stored: Vec<Vec<u8>>,
+    ) -> impl Iterator<Item = Result<Option<Self>, ServiceError>> {
+        let cancelled = Self::cancelled_by(&stored);
+        let is_in_force = move |bytes: &Vec<u8>| {
+            let attempt = || serde_json::from_slice::<AttemptOf>(bytes).ok()?.attempt;
+            cancelled.is_empty() || attempt().is_none_or(|it| !cancelled.contains(&it))
+        };
+        stored.into_iter().filter(is_in_force).map(|bytes| Self::parse(&bytes))
     }
 
     /// Returns `None` for the marker of a gap.
-    pub(crate) fn parse(bytes: &[u8]) -> Result<Option<Self>, ServiceError> {
+    fn parse(bytes: &[u8]) -> Result<Option<Self>, ServiceError> {
         if bytes == GAP {
             return Ok(None);
         }
@@ -204,6 +253,15 @@ impl Safeguard {
             malformed(format!("{error}; use the version of Attestry that wrote it"))
         })
     }
+}
+
+fn append(
+    journal: &dyn Journal,
+    records: impl Iterator<Item = impl Serialize>,
+) -> Result<(), JournalError> {
+    // Serializing fails only for maps with keys that are not strings.
+    let encoded = Vec::from_iter(records.map(|it| serde_json::to_vec(&it).unwrap_or_default()));
+    if encoded.is_empty() { Ok(()) } else { journal.append_safeguards(&encoded) }
 }
 
 impl Statement {
@@ -226,7 +284,7 @@ mod tests {
     use super::*;
 
     /// One record of each kind, as released versions store it. `HASH`, `KEY` and `ID` stand for the long values below.
-    const STORED: [&str; 14] = [
+    const STORED: [&str; 15] = [
         r#"{"type":"started","first":"HASH","size":7,"root":"HASH"}"#,
         r#"{"type":"statement","leaf":"HASH","entry":"AQ==","payload":"Ag==","under":null}"#,
         r#"{"type":"quarantine","leaf":"HASH","issued_at":5,"case":"ID","submissions":["ID"]}"#,
@@ -240,6 +298,7 @@ mod tests {
         r#"{"type":"setting","program":"pilot","rule":"originals-forbidden","is_on":true}"#,
         r#"{"type":"retired","version":"HASH"}"#,
         r#"{"type":"refused","leaf":"HASH"}"#,
+        r#"{"type":"cancelled","cancels":7}"#,
         r#"{"type":"restored","origin":"log.example/second","size":7,"root":"HASH"}"#,
     ];
 
@@ -251,6 +310,13 @@ mod tests {
                 .replace("KEY", &"A".repeat(43))
                 .replace("ID", "3f2b8c1e-5d4a-4c6b-9e7f-0a1b2c3d4e5f");
             let record = Safeguard::parse(stored.as_bytes()).unwrap().unwrap();
+            assert_eq!(serde_json::to_string(&record).unwrap(), stored);
+            let attempted = serde_json::to_vec(&Attempted { record: &record, attempt: 3 }).unwrap();
+            assert_eq!(
+                attempted,
+                format!(r#"{},"attempt":3}}"#, &stored[..stored.len() - 1]).as_bytes()
+            );
+            let record = Safeguard::parse(&attempted).unwrap().unwrap();
             assert_eq!(serde_json::to_string(&record).unwrap(), stored);
         }
     }

@@ -37,6 +37,8 @@ pub(crate) enum Event {
         status: u16,
         method: &'static str,
         route: String,
+        /// Whether dual control refused it, which is how many requests for approval begin.
+        is_dual_control: bool,
     },
     Key {
         key: Thumbprint,
@@ -178,9 +180,15 @@ impl Service {
 
     /// Reports that the current request got the status 401 or 403.
     #[doc(hidden)]
-    pub fn report_refusal(&self, status: u16, method: &'static str, route_pattern: &str) {
-        self.kernel
-            .report(Event::Refusal { status, method, route: route_pattern.to_owned() }, None);
+    pub fn report_refusal(
+        &self,
+        status: u16,
+        (method, route_pattern): (&'static str, &str),
+        cause: Option<&attestry_api::problem::Cause>,
+    ) {
+        let is_dual_control = matches!(cause, Some(attestry_api::problem::Cause::Denied { rules, .. }) if rules == &[crate::identity::approvals::DUAL_CONTROL_RULE]);
+        let route = route_pattern.to_owned();
+        self.kernel.report(Event::Refusal { status, method, route, is_dual_control }, None);
     }
 
     /// Waits briefly until the events so far, and their summaries, are written.

@@ -35,13 +35,13 @@ fn classify(occurrence: &Occurrence, origin: &str) -> (u32, u32, &'static str, V
         Event::SignOut { key } => {
             (AUTHENTICATION, 2, "sign-out", json!({ "user": user(*key), "service": service }))
         }
-        Event::Refusal { status: 401, method, route } => {
+        Event::Refusal { status: 401, method, route, .. } => {
             let operation = json!({ "operation": format!("{method} {route}") });
             let user = occurrence.request.actor.map_or(json!({ "name": "unknown" }), user);
             let more = json!({ "user": user, "service": service, "unmapped": operation });
             (AUTHENTICATION, 1, "unauthenticated", more)
         }
-        Event::Refusal { method, route, .. } => {
+        Event::Refusal { method, route, is_dual_control, .. } => {
             let activity = match *method {
                 "POST" => 1,
                 "GET" | "HEAD" => 2,
@@ -50,7 +50,12 @@ fn classify(occurrence: &Occurrence, origin: &str) -> (u32, u32, &'static str, V
                 _ => OTHER,
             };
             let more = api(&format!("{method} {route}"), occurrence.request.actor);
-            (API_ACTIVITY, activity, "forbidden", more)
+            (
+                API_ACTIVITY,
+                activity,
+                if *is_dual_control { "refused-by-dual-control" } else { "forbidden" },
+                more,
+            )
         }
         Event::Key { key, change } => {
             let mut more = json!({ "user": user(*key) });

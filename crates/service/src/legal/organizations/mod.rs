@@ -232,15 +232,15 @@ impl LegalService {
         }
         let records = records_of(&registry, updates);
         // After a crash between the two writes, the officer gets no answer and repeats the change.
-        self.journal_organizations(&records).await?;
-        self.log_organizations(records).await?;
+        let safeguards = self.organization_safeguards(&records).await?;
+        self.log_organizations(records, safeguards).await?;
         Ok(names)
     }
 
-    async fn journal_organizations(
+    async fn organization_safeguards(
         &self,
         records: &[OrganizationChanges],
-    ) -> Result<(), ServiceError> {
+    ) -> Result<Vec<Safeguard>, ServiceError> {
         let key = self.kernel.vault.submission_key(REFUSED_FILES).await?;
         let mut safeguards = Vec::new();
         for record in records {
@@ -258,12 +258,13 @@ impl LegalService {
                 changes,
             }));
         }
-        Ok(Safeguard::append_to(self.kernel.log.journal(), &safeguards)?)
+        Ok(safeguards)
     }
 
     async fn log_organizations(
         &self,
         records: Vec<OrganizationChanges>,
+        safeguards: Vec<Safeguard>,
     ) -> Result<(), ServiceError> {
         let (mut entries, program) = (Vec::new(), records.first().map(|it| it.program.clone()));
         for record in records {
@@ -275,7 +276,7 @@ impl LegalService {
             ));
         }
         if let Some(program) = program {
-            let logged = self.kernel.append_all(entries).await?;
+            let logged = self.kernel.append_with(entries, safeguards).await?;
             let event = crate::kernel::security::Event::setting(&program, "organizations", ());
             self.kernel.report(event, logged.last().map(|it| it.index));
         }
@@ -298,7 +299,7 @@ impl LegalService {
             }));
         }
         let before = self.intake.registry().await?;
-        self.log_organizations(records_of(&before, updates)).await?;
+        self.log_organizations(records_of(&before, updates), Vec::new()).await?;
         self.resume_waiting(&before, &*self.intake.registry().await?).await.map(drop)
     }
 
