@@ -99,7 +99,7 @@ fn an_existing_log_imports_its_keys_survives_an_outage_and_is_backed_up_without_
     let scene = &released.scene;
     scene.join("pilot", "legal", "lena");
     scene.run("lena", &["export", &released.ids[0], "--out", &scene.at("pack.zip")]).exits(DONE);
-    let both = ["export", &released.ids[0], &released.ids[1], "--out", &scene.at("both.zip")];
+    let both = ["export", "--release", "1.0", "--out", &scene.at("both.zip")];
     scene.run("lena", &both).exits(DONE);
 
     server.stop();

@@ -14,6 +14,8 @@ use crate::{ServiceError, audit::AuditService, kernel::authorize::Action};
 
 /// With more, the writer would not keep up.
 const THREADS: usize = 2;
+/// Every batch but the last has a multiple of this many members.
+pub(super) const BATCH_MIN: usize = SET_SIZE / 4;
 /// A member with more evidence is prepared alone, when its turn has come.
 const BATCHED_BYTES_MAX: usize = 384 << 10;
 /// The same for its files.
@@ -50,7 +52,7 @@ impl Members<'_> {
         // Only one pack at a time runs ahead, which bounds the memory of all.
         let turn = self.service.reading_ahead.try_lock();
         if turn.is_err() || batches.len() < 2 {
-            let size = if turn.is_err() { SET_SIZE / 4 } else { SET_SIZE };
+            let size = if turn.is_err() { BATCH_MIN } else { SET_SIZE };
             return ids
                 .chunks(size)
                 .try_for_each(|ids| write(self.batch(ids).map_err(io::Error::other)?));

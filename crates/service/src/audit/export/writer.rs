@@ -36,7 +36,7 @@ use super::stream::{Unsigned, require_sendable};
 use super::{
     CombinedPack,
     gather::Gathering,
-    members::{Batch, Member, Members},
+    members::{BATCH_MIN, Batch, Member, Members},
     natives::Natives,
     other::write_items,
 };
@@ -192,29 +192,28 @@ impl<W: Write> Writer<'_, W> {
     ) -> io::Result<()> {
         let ids = Vec::from_iter(batch.iter().map(|(id, _)| *id));
         self.records = None;
-        // A key service signs the indexes of many members in one request.
-        let (is_external, mut unsigned) =
-            (self.service.kernel.log.signers().service.is_external(), Vec::new());
-        for (id, member) in batch {
-            let may_wait = is_external && member.is_some();
+        let mut unsigned = Vec::new();
+        for (at, (id, member)) in batch.into_iter().enumerate() {
+            // A member that was too large for its batch does not wait for others.
+            let ends_group = member.is_none() || (at + 1) % BATCH_MIN == 0;
             match members.complete(id, member).map_err(io::Error::other)? {
                 Ok(member) => {
                     summary.add(&member.content.dossier, &member.people)?;
                     unsigned.push(self.write_member(member, &ids)?);
-                    if !may_wait {
-                        self.add_members(std::mem::take(&mut unsigned), &ids)?;
-                    }
                 }
                 Err(error) => {
                     members.leave_out(id, error)?;
                     summary.add_unreadable(id);
                 }
             }
+            if ends_group {
+                self.add_members(std::mem::take(&mut unsigned), &ids)?;
+            }
         }
         self.add_members(unsigned, &ids)
     }
 
-    /// Signs the members' own packs, and adds them.
+    /// Signs the members' own packs together, which takes a key service few requests, and adds them.
     fn add_members(&mut self, members: Vec<Unsigned<Vec<u8>>>, batch: &[Uuid]) -> io::Result<()> {
         let signatures = self.wait(try_join_all(members.iter().map(|it| it.sign(self.service))))?;
         for (member, signature) in members.into_iter().zip(signatures) {
