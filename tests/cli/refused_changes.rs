@@ -8,6 +8,7 @@ use crate::cli::{
     restore::{SECOND, after_loss, backup, fails, office, quarantine, state},
     scene::Scene,
     support::{DONE, REFUSED, SERVICE},
+    takedown::step,
 };
 
 /// Runs `requests` while the ledger takes no entry, although its other tables can be written.
@@ -35,6 +36,7 @@ fn a_restore_applies_nothing_that_was_refused() {
     let hold = place(&carls, "placed").exits(DONE).json();
     backup(&scene, &[]);
     let case = quarantine(&scene, &carls);
+    step(&scene, &case, "reviewing", "review-begun", &[]);
     without_the_log(&scene, || {
         place(&caras, "refused").exits(SERVICE);
         let (hold, lab) = (hold["hold"].as_str().unwrap(), scene.thumbprint("lab"));

@@ -101,8 +101,8 @@ fn agreements_and_erased_identities_are_reported_and_honest_commands_are_not_for
     let (scene, _post) = crate::cli::mail::with_mail(scene);
     fs::write(scene.path("terms.txt"), "Planted terms.\n").unwrap();
     scene.run("eve", &["program", "agreement", "pilot", &scene.at("terms.txt")]).exits(DONE);
-    let [lab, rosa] = ["lab", "rosa"].map(|it| scene.thumbprint(it));
-    scene.run("eve", &["program", "forget", &lab, "--yes"]).exits(DONE);
+    let [carl, rosa] = ["carl", "rosa"].map(|it| scene.thumbprint(it));
+    scene.run("eve", &["program", "forget", &carl, "--yes"]).exits(DONE);
     crate::cli::restore::quarantine(&scene, &caras);
     attestry(&["status", &caras, "--server", &scene.url(), "--key", &scene.key("cara")])
         .exits(DONE);
@@ -118,7 +118,7 @@ fn agreements_and_erased_identities_are_reported_and_honest_commands_are_not_for
     });
     assert_eq!(with_code(&events, "forbidden"), [&Value::Null; 0]);
     let erased = with_code(&events, "identity-erased");
-    assert_eq!(Vec::from_iter(erased.iter().map(|it| &it["user"]["uid"])), [&json!(lab)]);
+    assert_eq!(Vec::from_iter(erased.iter().map(|it| &it["user"]["uid"])), [&json!(carl)]);
     let settings = with_code(&events, "setting-changed");
     let agreement = settings.iter().find(|it| it["entity"]["name"] == "agreement").unwrap();
     assert_eq!(agreement["entity"]["data"], json!({ "program": "pilot", "value": true }));
