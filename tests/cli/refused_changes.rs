@@ -99,7 +99,7 @@ fn a_refused_token_replaces_none_and_a_refused_program_can_be_opened_again() {
     let drafts = client.get(format!("{}/api/v1/drafts", scene.url())).bearer_auth(token.trim());
     let answer = tokio::runtime::Runtime::new().unwrap().block_on(async { drafts.send().await });
     assert_eq!(answer.unwrap().status(), 200);
-    fails(open(&["--title", "Another"]), REFUSED, "already exists");
+    fails(open(&["--title", "Another"]), REFUSED, "already exists, and has no retention period");
     assert_eq!(open(&[]).exits(DONE).json()["retention_days"], 30);
     fails(open(&[]), REFUSED, "already exists");
 }

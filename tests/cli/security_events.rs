@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::cli::{
     releases::Released,
     scene::Scene,
-    support::{DONE, REFUSED, USAGE, attestry, text},
+    support::{DONE, REFUSED, SERVICE, USAGE, attestry, text},
 };
 
 fn events_in(stream: &str) -> Vec<Value> {
@@ -122,6 +122,44 @@ fn agreements_and_erased_identities_are_reported_and_honest_commands_are_not_for
     let settings = with_code(&events, "setting-changed");
     let agreement = settings.iter().find(|it| it["entity"]["name"] == "agreement").unwrap();
     assert_eq!(agreement["entity"]["data"], json!({ "program": "pilot", "value": true }));
+}
+
+#[test]
+fn a_change_that_takes_effect_although_an_outage_fails_its_request_is_reported() {
+    let (directory, mut settings) = crate::cli::restore::office().0.killed();
+    settings.extend(["--replica".to_owned(), text(&directory.path().join("replica")).to_owned()]);
+    let scene = Scene::resumed(directory, settings);
+    let (owner, away, terms) =
+        (scene.path("replica/owner"), scene.path("owner"), scene.at("terms.txt"));
+    let until_healthy = || {
+        let is_healthy = || (scene.get_json("/health")["status"] == "ok").then_some(());
+        crate::cli::takedown::until("the outage is over", is_healthy);
+    };
+    let set = |version: u64| {
+        fs::write(&terms, format!("Version {version}.\n")).unwrap();
+        scene.run("eve", &["program", "agreement", "pilot", &terms])
+    };
+    crate::cli::restore::backup(&scene, &["--replica", &scene.at("replica")]);
+    set(1).exits(DONE);
+    // Another write may notice the outage first, and the request is then refused before its commit.
+    let took_effect = (0..20).any(|_| {
+        fs::rename(&owner, &away).unwrap();
+        set(2).exits(SERVICE);
+        fs::rename(&away, &owner).unwrap();
+        until_healthy();
+        scene
+            .run("eve", &["program", "agreement", "pilot"])
+            .exits(DONE)
+            .stdout
+            .contains("Version 2")
+    });
+    assert!(took_effect);
+    crate::cli::takedown::until("both versions are reported", || {
+        let events = events_in(scene.service.operators_log().rsplit_once('\n')?.0);
+        let settings = with_code(&events, "setting-changed");
+        (settings.iter().filter(|it| it["entity"]["name"] == "agreement").count() == 2)
+            .then_some(())
+    });
 }
 
 #[test]

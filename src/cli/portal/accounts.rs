@@ -95,7 +95,7 @@ pub fn run(command: &Command, output: &Output) -> Result<ExitCode, Failure> {
             }
             for ServiceAccountInfo { name, scopes, revoked, created_at, .. } in &accounts {
                 let state = if *revoked { "revoked".to_owned() } else { scopes.join(", ") };
-                output.line(format_args!("{name}  {state}  since {created_at}"));
+                output.line(format_args!("{name}  {state}  created {created_at}"));
             }
             output.json(&serde_json::json!({ "service_accounts": accounts }));
         }

@@ -109,7 +109,13 @@ impl IdentityService {
             let opened = crate::kernel::security::Event::setting(new.name, "program-opened", true);
             self.kernel.report(opened, None);
         } else if !self.lacks_only_retention(&new).await? {
-            let reason = format!("the program {:?} already exists", new.name);
+            let mut reason = format!("the program {:?} already exists", new.name);
+            if new.retention_days.is_some()
+                && self.program(new.name).await?.retention_days.is_none()
+            {
+                reason +=
+                    ", and has no retention period; set one with `attestry program retention`";
+            }
             return Err(ServiceError::Malformed { what: "program", reason });
         }
         match new.retention_days {

@@ -326,9 +326,9 @@ impl IdentityService {
                 needs_journal.then(|| Safeguard::Access(record::Access { change: change.clone() }));
             let record =
                 self.kernel.typed_record(None, Content::Access(change), (vec![], vec![])).await?;
-            let logged =
-                self.kernel.append_with(vec![(record, None)], Vec::from_iter(safeguard)).await?;
-            self.kernel.report(event, logged.last().map(|it| it.index));
+            self.kernel
+                .append_with(vec![(record, None)], Vec::from_iter(safeguard), Some(event))
+                .await?;
             tracing::info!("{description}");
         }
         self.kernel.read_restrictions().await

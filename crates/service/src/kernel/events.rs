@@ -62,9 +62,7 @@ impl Kernel {
         let about = (ContentType::Policy, Subject::Key(service.public_key().thumbprint()));
         let candidate =
             self.own_entry(self.now(), about, &payload, (preconditions, vec![])).await?;
-        let index = self.append(candidate).await?.index;
-        self.report(reported, Some(index));
-        Ok(index)
+        Ok(self.append_reporting(candidate, reported).await?.index)
     }
 
     /// The entry that put a program under dual control.

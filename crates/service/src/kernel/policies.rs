@@ -382,12 +382,9 @@ impl Kernel {
                 self.clock.now(),
                 version + 1,
             )?;
-            let logged = self.log.append(candidate).await?;
-            if logged.appended {
-                let value = policies.digest().to_string().into();
-                let event =
-                    super::security::Event::Setting { program: None, name: "policies", value };
-                self.report(event, Some(logged.index));
+            let value = policies.digest().to_string().into();
+            let event = super::security::Event::Setting { program: None, name: "policies", value };
+            if self.append_reporting(candidate, event).await?.appended {
                 break;
             }
             // A bundle that was in force earlier in this second is stated by the same bytes, which

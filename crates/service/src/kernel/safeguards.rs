@@ -23,7 +23,7 @@ use uuid::Uuid;
 
 use self::{attempt::not_journaled, index::JournalFacts};
 pub(crate) use self::{index::ErasedClaim, record::Safeguard};
-use super::{Kernel, own_ids::REFUSED_FILES};
+use super::{Kernel, own_ids::REFUSED_FILES, security::Event};
 use crate::ServiceError;
 
 /// Submissions in one record.
@@ -122,14 +122,25 @@ impl Kernel {
         &self,
         entries: Vec<(Candidate, Option<Uuid>)>,
     ) -> Result<Vec<Logged>, LogError> {
-        self.append_with(entries, Vec::new()).await
+        self.append_with(entries, Vec::new(), None).await
     }
 
-    /// As [`Self::append_all`]. It also journals `records`, which say what the entries change.
+    /// As [`Self::append`], and reports `event` if the entry is committed, even if an outage then fails the call.
+    pub(crate) async fn append_reporting(
+        &self,
+        candidate: Candidate,
+        event: Event,
+    ) -> Result<Logged, LogError> {
+        let mut logged = self.append_with(vec![(candidate, None)], Vec::new(), Some(event)).await?;
+        Ok(logged.pop().ok_or(attestry_log::Stopped::Sequencer)?)
+    }
+
+    /// As [`Self::append_all`]. It also journals `records` and reports `event`, which say what the entries change.
     pub(crate) async fn append_with(
         &self,
         entries: Vec<(Candidate, Option<Uuid>)>,
         mut records: Vec<Safeguard>,
+        mut event: Option<Event>,
     ) -> Result<Vec<Logged>, LogError> {
         let mut journaled = Vec::new();
         for (candidate, amended) in &entries {
@@ -148,7 +159,8 @@ impl Kernel {
         drop(records);
         let mut events = Vec::new();
         for (at, (candidate, _)) in entries.iter().enumerate() {
-            let own = super::security::Event::of_effects(&candidate.effects).into_iter();
+            let given = event.take_if(|_| at + 1 == entries.len());
+            let own = Event::of_effects(&candidate.effects).into_iter().chain(given);
             events.extend(own.map(|event| (at, candidate.issued_at, candidate.leaf_hash, event)));
         }
         let is_lifting =

@@ -170,10 +170,10 @@ impl ReleasesService {
         let payload = Payload::from(Record::new(Salt(self.kernel.random()), body)?);
         let change = AgreementChange::Set { program: number, version, recipient, text: sealed };
         let change = (unchanged, vec![Effect::Agreement(change)]);
-        let logged =
-            self.kernel.state_sealed(Subject::Submission(number), &payload, change).await?;
+        let about = (attestry_proof::cose::ContentType::Sealed, Subject::Submission(number));
+        let entry = self.kernel.own_entry(self.kernel.now(), about, &payload, change).await?;
         let event = crate::kernel::security::Event::setting(program, "agreement", text.is_some());
-        self.kernel.report(event, Some(logged.index));
+        self.kernel.append_reporting(entry, event).await?;
         Ok((version, sha256))
     }
 

@@ -276,9 +276,8 @@ impl LegalService {
             ));
         }
         if let Some(program) = program {
-            let logged = self.kernel.append_with(entries, safeguards).await?;
             let event = crate::kernel::security::Event::setting(&program, "organizations", ());
-            self.kernel.report(event, logged.last().map(|it| it.index));
+            self.kernel.append_with(entries, safeguards, Some(event)).await?;
         }
         Ok(())
     }
