@@ -27,6 +27,8 @@ const WINDOW: Duration = Duration::from_secs(60);
 const REPETITIONS_MAX: u64 = 10;
 /// Most different events that are counted in one window. More end it early.
 const COUNTED_MAX: usize = 10_000;
+/// The wait for more events once the queue is empty. Waking the writer for each would cost more than counting it.
+const PAUSE: Duration = Duration::from_millis(20);
 const FLUSH_WAIT_MAX: Duration = Duration::from_secs(5);
 
 enum Message {
@@ -89,7 +91,11 @@ impl Writer {
     fn run(mut self, messages: &Receiver<Message>) {
         let mut window_end = Instant::now() + WINDOW;
         loop {
-            match messages.recv_timeout(window_end.saturating_duration_since(Instant::now())) {
+            let message = messages.try_recv().or_else(|_| {
+                thread::sleep(PAUSE);
+                messages.recv_timeout(window_end.saturating_duration_since(Instant::now()))
+            });
+            match message {
                 Ok(Message::Occurred(occurrence)) => self.take(occurrence),
                 Ok(Message::Flush(_done)) => self.end_window(),
                 Err(RecvTimeoutError::Timeout) => {}
