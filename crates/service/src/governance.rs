@@ -24,8 +24,8 @@ use crate::{
     kernel::authorize::{Action, Thing},
 };
 
-pub use crate::identity::approvals::DUAL_CONTROL_RULE;
 use crate::identity::profile::PersonProfile;
+pub use crate::kernel::refusal::DUAL_CONTROL_RULE;
 
 /// A key and, if they are known, its holder's name and address.
 pub type Holder = (KeyRecord, Option<PersonProfile>);

@@ -38,9 +38,6 @@ const REQUESTS_MAX: usize = 1_000;
 /// Keys read at a time.
 const PAGE: u32 = 1_000;
 
-/// The name under which dual control refuses, in place of a policy's rule.
-pub const DUAL_CONTROL_RULE: &str = "dual-control";
-
 /// Who asks for an act.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Requester {
@@ -95,7 +92,10 @@ pub(crate) fn unchanged(key: &KeyRecord) -> Precondition {
 
 impl IdentityService {
     pub(crate) fn refused_by_dual_control(&self, action: Action, says: String) -> ServiceError {
-        let (bundle, rules) = (self.kernel.policies().digest(), vec![DUAL_CONTROL_RULE.to_owned()]);
+        let (bundle, rules) = (
+            self.kernel.policies().digest(),
+            vec![crate::kernel::refusal::DUAL_CONTROL_RULE.to_owned()],
+        );
         ServiceError::Forbidden(Box::new(Refusal { action, bundle, rules, says }))
     }
 

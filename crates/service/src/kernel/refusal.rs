@@ -9,6 +9,9 @@ pub const RATE_RULE: &str = "quota-requests";
 /// The same for too many stored bytes.
 pub const STORAGE_RULE: &str = "quota-storage";
 
+/// The name under which dual control refuses, in place of a policy's rule.
+pub const DUAL_CONTROL_RULE: &str = "dual-control";
+
 /// Introduces the rules that came closest, if none allowed a request.
 pub(super) const NEAREST_RULES: &str = "no rule allows it in this case; relevant rules: ";
 

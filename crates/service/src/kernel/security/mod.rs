@@ -7,6 +7,7 @@ mod stream;
 
 use std::{cell::Cell, io, path::PathBuf};
 
+use attestry_api::problem::Cause;
 use attestry_proof::{
     key::Thumbprint,
     payload::{
@@ -184,9 +185,9 @@ impl Service {
         &self,
         status: u16,
         (method, route_pattern): (&'static str, &str),
-        cause: Option<&attestry_api::problem::Cause>,
+        cause: Option<&Cause>,
     ) {
-        let is_dual_control = matches!(cause, Some(attestry_api::problem::Cause::Denied { rules, .. }) if rules == &[crate::identity::approvals::DUAL_CONTROL_RULE]);
+        let is_dual_control = matches!(cause, Some(Cause::Denied { rules, .. }) if rules == &[super::refusal::DUAL_CONTROL_RULE]);
         let route = route_pattern.to_owned();
         self.kernel.report(Event::Refusal { status, method, route, is_dual_control }, None);
     }
