@@ -232,8 +232,7 @@ fn decisions_are_applied(site: &Site) {
     decide(site, "Zentrava", "keep");
     decide(site, "Quillmere", "redact");
     answer(site, "refused-0=unchanged");
-    is_anonymized(site);
-    browser.click("#anonymized");
+    super::submit::continues_when_anonymized(site);
     says(site, "Give a reason for keeping it");
     for number in
         0..browser.run("return document.querySelectorAll('#found input').length").as_u64().unwrap()
@@ -310,8 +309,8 @@ fn is_amended(site: &Site, scene: &Scene, id: &str) {
     says(site, "Replaced by a file with the same name: memo.txt");
     site.press("#describe > a.button", "Anonymize");
     browser.click("#anonymize-go");
-    is_anonymized(site);
-    site.press("#anonymized", "About this work");
+    super::submit::continues_when_anonymized(site);
+    site.shows("About this work");
     assert_eq!(
         browser.run("return document.querySelector('[name^=consent]:checked')"),
         json!(null)

@@ -165,8 +165,7 @@ fn a_program_that_requires_decisions_leads_to_each_and_a_kept_item_goes_once_it_
     begins(&site);
     describe(&site, &scene, ("memo.txt", MEMO));
     browser.click("#anonymize-go");
-    is_anonymized(&site);
-    browser.click("#anonymized");
+    super::submit::continues_when_anonymized(&site);
     says(&site, "Decide about this item before you continue");
     let keep_all = "const keep = document.querySelector('[id^=keep-list-]'); keep?.click(); return keep === null";
     browser.wait(keep_all);

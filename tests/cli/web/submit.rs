@@ -130,6 +130,12 @@ pub fn is_anonymized(site: &Site) {
     );
 }
 
+/// Goes on as soon as the files are anonymized. The view may still be loading, which moves the link under a pointer.
+pub fn continues_when_anonymized(site: &Site) {
+    is_anonymized(site);
+    site.browser.run("document.getElementById('anonymized').click()");
+}
+
 /// Waits until the statements can be signed.
 pub fn is_drafted(site: &Site) {
     site.browser.wait(
