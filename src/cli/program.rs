@@ -8,7 +8,7 @@ use attestry_api::{
 };
 use attestry_proof::key::Thumbprint;
 use attestry_sdk::members::sign_own;
-use reqwest::Method;
+use reqwest::{Method, StatusCode};
 
 use super::{
     agreement, block_on,
@@ -29,8 +29,8 @@ pub enum Command {
     Forget(ForgetArguments),
     /// Show or turn on dual control: links go only by e-mail, and two officers approve staff roles and erasures.
     DualControl(super::approval::DualControlArguments),
-    /// List submissions that are due for disposal (legal officers, auditors), or set the retention
-    /// period (administrators).
+    /// Show the retention period, or set it (administrators). Legal officers and auditors also see
+    /// the submissions that are due for disposal.
     Retention(RetentionArguments),
     /// Show whether files may be uploaded before they are anonymized, or set it (administrators).
     Originals(OriginalsArguments),
@@ -268,7 +268,12 @@ fn retention(arguments: &RetentionArguments, output: &Output) -> Result<ExitCode
         output.json(&set);
         return Ok(ExitCode::SUCCESS);
     }
-    let told = block_on(async { caller.connect().await?.coming_due(name).await })?;
+    let told = match block_on(async { caller.connect().await?.coming_due(name).await }) {
+        Err(refusal) if refusal.status() == Some(StatusCode::FORBIDDEN) => {
+            return show_period(name, caller, refusal, output);
+        }
+        told => told?,
+    };
     output.line(format_args!("{name}: {}", kept_for(told.days)));
     for due in &told.due {
         let waits = match (due.held, due.case) {
@@ -282,6 +287,21 @@ fn retention(arguments: &RetentionArguments, output: &Output) -> Result<ExitCode
         output.line(format_args!("nothing is due for disposal before {}", told.until));
     }
     output.json(&told);
+    Ok(ExitCode::SUCCESS)
+}
+
+/// For a member who may read the program's settings, but not which submissions are due.
+fn show_period(
+    name: &str,
+    caller: &Caller,
+    refusal: Failure,
+    output: &Output,
+) -> Result<ExitCode, Failure> {
+    let programs = block_on(async { caller.connect().await?.programs().await })?;
+    let program = programs.into_iter().find(|program| program.name == name).ok_or(refusal)?;
+    output.line(format_args!("{name}: {}", kept_for(program.retention_days)));
+    output.line("  legal officers and auditors also see which submissions are due for disposal");
+    output.json(&serde_json::json!({ "program": name, "days": program.retention_days }));
     Ok(ExitCode::SUCCESS)
 }
 

@@ -103,7 +103,11 @@ fn a_program_says_how_long_it_keeps_content() {
     let told = retention("lena", &[]).exits(DONE).json();
     assert_eq!(told["due"][0]["submission"], submitted["submission"], "{told}");
     assert_eq!(told["due"][0]["case"], json!(null), "{told}");
-    retention("me", &[]).exits(REFUSED);
+    for member in ["admin", "me"] {
+        let period = retention(member, &[]).exits(DONE).json();
+        assert_eq!(period, json!({ "program": "main", "days": 30 }), "{member}");
+    }
+    scene.run("me", &["program", "retention", "operations"]).exits(REFUSED);
     assert_eq!(retention("admin", &["--no-time"]).exits(DONE).json()["days"], json!(null));
     what_a_search_finds_is_held(&scene, &submitted["submission"]);
 }

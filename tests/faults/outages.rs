@@ -136,7 +136,9 @@ async fn a_node_without_its_token_gives_up_the_erasures_and_their_wait_shows() {
     site.ask(broken);
     assert!(site.metric(FAILED).await > Some(0.0));
     assert_eq!(site.health_becomes(503).await["reason"], "the key service is unavailable");
-    assert!(detail(site.upload().await).contains("its key service"));
+    let refusal = site.upload().await.unwrap().status(503).json();
+    assert_eq!(refusal["title"], "Key service unavailable");
+    assert!(refusal["detail"].as_str().unwrap().contains("its key service"), "{refusal}");
 
     // No node can erase: the order waits, and that shows.
     site.remote().transit.state().revoked_tokens.clear();

@@ -100,10 +100,10 @@ impl Problem {
     #[doc(hidden)]
     #[must_use]
     pub fn outage(failing: &[Dependency]) -> Self {
-        let title = if failing == [Dependency::Database] {
-            "Database unavailable"
-        } else {
-            "Storage unavailable"
+        let title = match failing {
+            [Dependency::Database] => "Database unavailable",
+            [Dependency::KeyService] => "Key service unavailable",
+            _ => "Storage unavailable",
         };
         let names = failing.iter().map(|dependency| match dependency {
             Dependency::Database => "its database",
