@@ -44,15 +44,20 @@ impl EndFile {
     /// Call it only once the journal durably ends in `appended`, at this length. An earlier end raises no alarm, so
     /// this needs no sync, and its failure does not fail the append.
     pub(super) fn record(&self, length: u64, appended: &[u8]) {
-        let checksum = appended.last_chunk().unwrap_or(&[0; HASH_BYTES]);
+        if let Some(checksum) = appended.last_chunk() {
+            self.write(length, checksum);
+        }
+    }
+
+    pub(super) fn clear(&self) {
+        self.write(0, &[0; HASH_BYTES]);
+    }
+
+    fn write(&self, length: u64, checksum: &[u8; HASH_BYTES]) {
         let bytes = [length.to_be_bytes().as_slice(), checksum].concat();
         let file = OpenOptions::new().write(true).create(true).truncate(false).open(&self.path);
         if let Err(error) = file.and_then(|mut file| file.write_all(&bytes)) {
             tracing::warn!(%error, path = %self.path.display(), "the journal's end could not be recorded");
         }
-    }
-
-    pub(super) fn clear(&self) {
-        self.record(0, &[]);
     }
 }

@@ -188,6 +188,15 @@ mod tests {
     }
 
     #[test]
+    fn appending_nothing_leaves_no_gap() {
+        let directory = tempfile::tempdir().unwrap();
+        let open = || SafeguardFile::new(directory.path());
+        open().append(&[b"first".to_vec()]).unwrap();
+        open().append(&[]).unwrap();
+        assert_eq!(open().read().unwrap(), [b"first"]);
+    }
+
+    #[test]
     fn a_torn_last_record_is_replaced_and_damage_before_it_is_refused() {
         let directory = tempfile::tempdir().unwrap();
         let open = || SafeguardFile::new(directory.path());
