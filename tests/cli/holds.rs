@@ -103,7 +103,8 @@ fn a_program_says_how_long_it_keeps_content() {
     let told = retention("lena", &[]).exits(DONE).json();
     assert_eq!(told["due"][0]["submission"], submitted["submission"], "{told}");
     assert_eq!(told["due"][0]["case"], json!(null), "{told}");
-    for member in ["admin", "me"] {
+    scene.join("main", "admin", "ada");
+    for member in ["ada", "me"] {
         let period = retention(member, &[]).exits(DONE).json();
         assert_eq!(period, json!({ "program": "main", "days": 30 }), "{member}");
     }
