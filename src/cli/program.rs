@@ -8,7 +8,7 @@ use attestry_api::{
 };
 use attestry_proof::key::Thumbprint;
 use attestry_sdk::members::sign_own;
-use reqwest::{Method, StatusCode};
+use reqwest::Method;
 
 use super::{
     agreement, block_on,
@@ -269,7 +269,7 @@ fn retention(arguments: &RetentionArguments, output: &Output) -> Result<ExitCode
         return Ok(ExitCode::SUCCESS);
     }
     let told = match block_on(async { caller.connect().await?.coming_due(name).await }) {
-        Err(refusal) if refusal.status() == Some(StatusCode::FORBIDDEN) => {
+        Err(refusal) if refusal.problem_type() == Some("forbidden") => {
             return show_period(name, caller, refusal, output);
         }
         told => told?,
