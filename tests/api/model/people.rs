@@ -1,6 +1,11 @@
 //! What happens to keys and identities.
 
-use attestry::store::ledger::Role;
+use std::time::Duration;
+
+use attestry::{
+    service::jobs::{Job, Runner, Tick},
+    store::ledger::Role,
+};
 use attestry_proof::payload::withdrawal::Scope as Withdrawn;
 use serde_json::Value;
 
@@ -9,11 +14,10 @@ use super::{
     facts::{PILOT, PROGRAMS, PortalDraft, Scope, Seat},
 };
 use crate::api::{
-    accounts::mail,
     governance::sign,
     replacement::replace,
     rotation::rotate,
-    support::{Draft, Member, approval, withdrawal},
+    support::{Draft, Member, approval, courier, withdrawal},
 };
 
 impl World {
@@ -120,7 +124,12 @@ impl World {
 
     /// Ends a history, because nobody can enroll by a shown link afterwards. Two signatures erase no more than one did.
     pub async fn forget_under_dual_control(&mut self) {
-        let _post = mail(&self.server).await;
+        // Dual control requires a mail server. The job never runs, because its writes would disturb the restore that follows.
+        let mut jobs = Runner::new(Tick::every(Duration::from_secs(86_400)));
+        jobs.start(&self.server.service, Job::mail(Some(courier(0))));
+        while !self.server.service.notifications.can_send() {
+            tokio::task::yield_now().await;
+        }
         let request = self.server.post("/api/v1/dual-control").by(&self.offices[PILOT].admin);
         assert!(self.approve(&request.send().await.status(202).json()).await);
         self.is_under_dual_control = true;

@@ -85,7 +85,7 @@ impl World {
         let (backups, keys) = (self.at("backup"), self.at("backup-keys"));
         let files = ["data/ledger.db", "data/keyring.db"].map(|name| self.at(name));
         let position = async || state::read(&files).await.unwrap().unwrap().sequences;
-        // The last steps start the mail job, and a comparison counts only if nothing was written meanwhile.
+        // A comparison counts only if the service's own upkeep wrote nothing meanwhile.
         let undisturbed = async || {
             let before = position().await;
             // The test calls the other jobs directly, and no response has waited for their writes.
