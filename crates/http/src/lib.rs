@@ -118,13 +118,15 @@ pub fn router_beside(
         OpenApiRouter::with_openapi(openapi::document()).merge(routes::api()).split_for_parts();
     let (draft_files, their_paths) = routes::portal::files::routes().split_for_parts();
     document.paths.merge(their_paths.paths);
-    let (matters, their_document) = routes::legal::matters::patient().split_for_parts();
+    let (legal, their_document) = routes::legal::matters::patient()
+        .merge(routes::legal::organizations::patient())
+        .split_for_parts();
     document.merge(their_document);
     let quick = api.merge(routes::unlisted()).merge(openapi::browser(document)).merge(pages);
     let patient = routes::intake::files::packs()
         .merge(routes::intake::beforehand::routes())
         .merge(routes::legal::attached::patient())
-        .merge(matters)
+        .merge(legal)
         .merge(patient_pages);
     let files = routes::intake::files::streaming().merge(draft_files);
     let request_id = HeaderName::from_static("x-request-id");

@@ -65,6 +65,7 @@ fn router_with(app: AppState, limits: Limits, more_pages: Router<AppState>) -> R
             .merge(identity::admin::patient())
             .route("/export", post(legal::office::export::download))
             .route("/export/progress", get(legal::office::export::progress))
+            .route("/organizations/import", post(legal::office::organizations::import))
             .route("/cases/letter", post(legal::office::letter::open))
             .route("/cases/{id}/files", post(legal::office::letter::attach))
             .route("/cases/{id}/exposure", get(legal::office::exposure::show))
@@ -152,7 +153,6 @@ fn pages() -> Router<AppState> {
             "/organizations",
             get(legal::office::organizations::list).post(legal::office::organizations::change),
         )
-        .route("/organizations/import", post(legal::office::organizations::import))
         .route("/bans", get(legal::office::bans::form).post(legal::office::bans::lift))
         .route("/search", get(legal::office::search::form).post(legal::office::search::find))
         .route("/holds", get(legal::office::holds::list))

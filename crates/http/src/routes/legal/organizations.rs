@@ -24,10 +24,14 @@ use crate::{
 
 pub(in crate::routes) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
-        .routes(routes!(list, change))
         .routes(routes!(questions))
         .routes(routes!(exclusions))
         .routes(routes!(declare))
+}
+
+/// The routes that handle up to 10,000 names, and may take longer than other requests.
+pub(crate) fn patient() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new().routes(routes!(list, change))
 }
 
 /// List the organizations that apply in your program (legal officers).
