@@ -21,6 +21,8 @@ ON_POSTGRES = [
     "api::model::",
     "--skip=api::model::random_histories_",
     "--skip=api::model::a_history_at_",
+    # A replica exists only on SQLite, so these tests would run exactly as they already have.
+    "--skip=api::model::replica::",
     "api::setup::",
     "api::attestations::",
     "api::certificates::",
