@@ -158,8 +158,10 @@ def recall_from_the_earlier_release(submission, amended):
 def delete_replaced_version(program, folder, amended):
     """From 0.1.3 on, `purge` also takes a replaced version out of use, and deletes it after the next export."""
     [release] = verify(folder, code=1)["releases"]
+    # Only the current `purge` also saves the status that cleared the amendment.
+    code = "cleared-anew" if program == NEW else "not-cleared"
     # The first release's verifier expects a suspended member to stay in the list of tasks.
-    expected = {("not-cleared", amended), *([] if READS_FACTS else [("file-changed", "tasks.jsonl")])}
+    expected = {(code, amended), *([] if READS_FACTS else [("file-changed", "tasks.jsonl")])}
     assert {(it["code"], it["submission"] or it["path"]) for it in release["findings"]} == expected, release
     by(program, "lab", "release", "export", "pilot", "0", folder, code=1)
     assert by(program, "lab", "purge", folder)["removed"] == [amended]
