@@ -207,7 +207,9 @@ def answer_the_claimant(case, erased):
         verify(f"{number}.pdf")
         verify(f"response-{number}.zip")
         assert [it["status"] for it in verify(f"status-{number}.cose")["status_proofs"]] == ["erased"]
-    assert by(OLD, "lena", "case", "exposure", case) == by(NEW, "lena", "case", "exposure", case)
+    released, current = (by(program, "lena", "case", "exposure", case)["exposure"] for program in (OLD, NEW))
+    # The current program may add fields to a row.
+    assert released and all(old.items() <= new.items() for old, new in zip(released, current, strict=True)), current
 
 
 def share_a_login():
