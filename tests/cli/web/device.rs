@@ -191,7 +191,7 @@ fn only_copies_leave_the_device_and_the_second_pass_returns_to_the_view() {
         "title=Advice to Brinewell|request=Please advise Brinewell.|names=Brinewell\nGlobodyne\nUnmentioned Holdings",
     );
     browser.click("#anonymize-go");
-    says(&site, "The copies now leave this device with the anonymized title");
+    says(&site, "When you send the copies, they leave this device with the anonymized title");
     assert_eq!(browser.text("return document.querySelector('#unread ul').innerText"), "screen.jpg");
     assert_eq!(browser.run("return document.querySelector('[value=unchanged]')"), json!(null));
     answer(&site, "refused-0=omit");
