@@ -122,10 +122,13 @@ fn a_wrong_database_is_refused_before_anything_is_written() {
     let serve = ["serve", "--listen", "127.0.0.1:0", "--data", text(&data)];
     let url = server.url("ledger");
     let untrusted = url.split_once("&sslrootcert").unwrap().0;
+    let port = server.port;
+    let by_address = format!("postgres:///ledger?user=attestry&hostaddr=127.0.0.1&port={port}");
     for (url, code, says) in [
         ("mysql://attestry@127.0.0.1/ledger", USAGE, "postgres://"),
         (url.as_str(), SERVICE, "--database-password-file"),
         (untrusted, SERVICE, "sslrootcert"),
+        (by_address.as_str(), SERVICE, "--database-password-file"),
     ] {
         attestry(&[&serve[..], &["--database", url]].concat()).exits(code).says(says);
     }
@@ -140,7 +143,7 @@ fn a_wrong_database_is_refused_before_anything_is_written() {
 }
 
 #[test]
-fn a_rotated_password_needs_no_restart() {
+fn a_rotated_password_or_certificate_needs_no_restart() {
     let server = Server::start();
     let options = server.options("ledger");
     let scene = Scene::with(&with(&[], &options));
@@ -151,6 +154,10 @@ fn a_rotated_password_needs_no_restart() {
     );
     let invite = || scene.run("admin", &["invite", "--role", "contractor"]);
     crate::support::wait::until("a write with the new password", || {
+        (invite().code == DONE).then_some(())
+    });
+    server.cluster.run("recertify");
+    crate::support::wait::until("a write with the new certificate", || {
         (invite().code == DONE).then_some(())
     });
 }

@@ -34,6 +34,15 @@ fn explanations_need_no_type_parameters() {
 }
 
 #[test]
+fn a_database_can_cross_catch_unwind() {
+    use attestry_store::postgres::{Address, Database};
+    fn is_unwind_safe<T: std::panic::UnwindSafe + std::panic::RefUnwindSafe>() {}
+    is_unwind_safe::<(Address, Database, attestry_app::restore::Request<'_>)>();
+    let address = Address::parse("postgres://a@db/ledger", None).unwrap();
+    assert!(std::panic::catch_unwind(|| address.to_string()).unwrap().contains("ledger"));
+}
+
+#[test]
 fn the_scanners_vocabulary_keeps_its_paths() {
     use attestry_scrub::{
         finding::{ByteRange, Category, Channel, Finding, Location, Severity},

@@ -5,7 +5,7 @@
 # server.crt in that directory. It then reads a command or SQL from standard input, a line each, and answers `done`.
 # `stop` is a crash, and `start` follows it. `standby` adds a synchronous standby on the socket of port 1, and `replica` an
 # asynchronous one. `detach` ends its replication. `promote` crashes the server, deletes its data and puts the standby at
-# its address.
+# its address. `recertify` restarts the server with a new certificate.
 # At the end of input, which includes the death of its parent, it stops the server and deletes everything.
 set -euo pipefail
 
@@ -30,14 +30,17 @@ replica() {
     "${owner[@]}" "$bin/pg_basebackup" -h "$home" -p "$port" -U postgres -D standby -R -c fast --no-sync </dev/null
     server standby start -o "-p 1 -c listen_addresses=''"
 }
+certify() {
+    "${owner[@]}" openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=postgres.test \
+        -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=critical,CA:FALSE -keyout server.key -out server.crt 2>/dev/null
+}
 trap 'for name in data standby; do server "$name" stop -m immediate 2>/dev/null || true; done; rm -rf "$home"' EXIT
 trap 'exit 1' INT TERM PIPE
 
 "${owner[@]}" "$bin/initdb" -D data -U postgres -E UTF8 --locale C --no-sync --auth-local trust --auth-host reject >/dev/null
 settings=("unix_socket_directories = '$home'" "listen_addresses = ''" "max_connections = 300" "max_wal_size = 256MB")
 if [ $# -gt 0 ]; then
-    "${owner[@]}" openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=postgres.test \
-        -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=critical,CA:FALSE -keyout server.key -out server.crt 2>/dev/null
+    certify
     settings+=("listen_addresses = '127.0.0.1'" "port = $1" "ssl = on" "ssl_cert_file = '$home/server.crt'" "ssl_key_file = '$home/server.key'")
     printf '%s\n' "local all all trust" "hostssl all all 127.0.0.1/32 scram-sha-256" >data/pg_hba.conf
 fi
@@ -49,6 +52,7 @@ while read -r line; do
     case "$line" in
         stop) control stop -m immediate ;;
         start) control start ;;
+        recertify) control stop -m fast && certify && control start ;;
         replica) replica ;;
         detach) server standby restart -m fast -o "-p 1 -c listen_addresses='' -c primary_conninfo=''" ;;
         standby)

@@ -1,6 +1,12 @@
 //! Where a database is, and how to sign in to it.
 
-use std::{fmt, net::IpAddr, panic::RefUnwindSafe, sync::Arc, time::Duration};
+use std::{
+    fmt,
+    net::IpAddr,
+    panic::{RefUnwindSafe, UnwindSafe},
+    sync::Arc,
+    time::Duration,
+};
 
 use sqlx::{
     ConnectOptions as _, PgConnection,
@@ -34,6 +40,10 @@ const PARAMETERS: [&str; 12] = [
 #[derive(Clone)]
 pub struct Address(PgConnectOptions, Option<PasswordSource>);
 
+// A released interface. Only the driver's cached TLS settings are mutable, and an address never fills that cache.
+impl UnwindSafe for Address {}
+impl RefUnwindSafe for Address {}
+
 /// Gives the password as it is now.
 type PasswordSource = Arc<dyn Fn() -> Option<String> + Send + Sync + RefUnwindSafe>;
 
@@ -44,7 +54,16 @@ impl Address {
     /// # Errors
     /// [`PostgresError::Url`].
     pub fn parse(url: &str, password: Option<&str>) -> Result<Self, PostgresError> {
-        let url = url.trim();
+        let ip_address = std::env::var("PGHOSTADDR").ok().and_then(|it| it.parse().ok());
+        Self::parse_with(url.trim(), password, ip_address)
+    }
+
+    /// The driver connects to `ip_address`, the value of `PGHOSTADDR`, unless the URL has a `hostaddr` of its own.
+    fn parse_with(
+        url: &str,
+        password: Option<&str>,
+        ip_address: Option<IpAddr>,
+    ) -> Result<Self, PostgresError> {
         if !url.starts_with("postgres://") && !url.starts_with("postgresql://") {
             return Err(PostgresError::Url("it does not start with postgres://".to_owned()));
         }
@@ -55,18 +74,21 @@ impl Address {
             let known = PARAMETERS.join(", ");
             return Err(PostgresError::Url(format!("it has a parameter other than {known}")));
         }
+        let in_url = parameters.rsplit('&').find_map(|it| it.strip_prefix("hostaddr="));
+        let ip_address = in_url.and_then(|it| it.parse().ok()).or(ip_address);
+        let url = with_address_as_host(url, ip_address);
         let mut options: PgConnectOptions = url.parse().map_err(|error| match error {
             sqlx::Error::Configuration(cause) => PostgresError::Url(cause.to_string()),
             error => PostgresError::Url(error.to_string()),
         })?;
-        // The driver keeps the brackets of an IPv6 address, and then cannot resolve it.
+        // The driver keeps the brackets of an IPv6 address.
         if let Some(host) = options.get_host().strip_prefix('[').and_then(|it| it.strip_suffix(']'))
         {
             options = options.clone().host(host);
         }
         let has_mode =
             names.contains(&"sslmode") || !matches!(options.get_ssl_mode(), PgSslMode::Prefer);
-        if !has_mode && !is_local(&options) {
+        if !has_mode && !is_local(&options, ip_address) {
             options = options.ssl_mode(PgSslMode::VerifyFull);
         }
         if let Some(password) = password {
@@ -91,15 +113,16 @@ impl Address {
 
     /// The options with the current password, if it has a source.
     pub(super) fn renewed(&self) -> Option<PgConnectOptions> {
-        Some(self.0.clone().password(&self.1.as_ref()?()?))
+        Some(self.options().password(&self.1.as_ref()?()?))
     }
 
-    pub(super) const fn options(&self) -> &PgConnectOptions {
-        &self.0
+    pub(super) fn options(&self) -> PgConnectOptions {
+        rereading_certificates(&self.0)
     }
 
     pub(super) async fn connect(&self) -> Result<PgConnection, PostgresError> {
-        let reason = match tokio::time::timeout(CONNECT_WITHIN, self.0.connect()).await {
+        let options = self.options();
+        let reason = match tokio::time::timeout(CONNECT_WITHIN, options.connect()).await {
             Ok(Ok(connection)) => return Ok(connection),
             Ok(Err(error)) => explain(&error),
             Err(_) => "no answer; check the host, the port and any firewall".to_owned(),
@@ -108,12 +131,31 @@ impl Address {
     }
 }
 
-fn is_local(options: &PgConnectOptions) -> bool {
+/// A copy that reads the certificate files again. The driver keeps those of the first connection until a TLS option is set.
+pub(super) fn rereading_certificates(options: &PgConnectOptions) -> PgConnectOptions {
+    options.clone().ssl_mode(options.get_ssl_mode())
+}
+
+/// Makes `hostaddr` the host, and `ip_address` the default host. Otherwise the driver would keep its own default, and either
+/// use the local socket or report a remote server as `localhost`.
+fn with_address_as_host(url: &str, ip_address: Option<IpAddr>) -> String {
+    let (start, parameters) = url.split_once('?').unwrap_or((url, ""));
+    let has_host = start.split('/').nth(2).is_some_and(|authority| !authority.is_empty());
+    let default = ip_address.filter(|_| !has_host).map(|address| format!("host={address}"));
+    let given = parameters.split('&').map(|it| match it.strip_prefix("hostaddr=") {
+        Some(address) => format!("{it}&host={address}"),
+        None => it.to_owned(),
+    });
+    format!("{start}?{}", Vec::from_iter(default.into_iter().chain(given)).join("&"))
+}
+
+fn is_local(options: &PgConnectOptions, ip_address: Option<IpAddr>) -> bool {
     let host = options.get_host();
+    let is_loopback =
+        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
     options.get_socket().is_some()
         || host.starts_with('/')
-        || host == "localhost"
-        || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
+        || is_loopback && ip_address.is_none_or(|address| address.is_loopback())
 }
 
 fn explain(error: &sqlx::Error) -> String {
@@ -163,9 +205,29 @@ mod tests {
             ("postgres://a@localhost/ledger", false),
             ("postgres://a@[::1]/ledger", false),
             ("postgres:///ledger?host=/run/postgresql", false),
+            ("postgres:///ledger?hostaddr=10.0.0.7", true),
+            ("postgres://a@localhost/ledger?hostaddr=10.0.0.7", true),
+            ("postgres:///ledger?hostaddr=10.0.0.7&host=localhost", true),
+            ("postgres:///ledger?hostaddr=::1", false),
         ] {
             let mode = Address::parse(url, None).unwrap().0.get_ssl_mode();
             assert_eq!(matches!(mode, PgSslMode::VerifyFull), is_verified, "{url}");
+        }
+    }
+
+    #[test]
+    fn an_ip_address_replaces_the_default_host_and_needs_a_certificate() {
+        let remote = Some(IpAddr::from([10, 0, 0, 7]));
+        for (url, ip_address, host) in [
+            ("postgres:///ledger?hostaddr=10.0.0.7", None, "10.0.0.7"),
+            ("postgres://a@db/ledger?port=6432&hostaddr=10.0.0.7", None, "10.0.0.7"),
+            ("postgres:///ledger", remote, "10.0.0.7"),
+            ("postgres:///ledger?host=db", remote, "db"),
+            ("postgres://a@localhost/ledger", remote, "localhost"),
+        ] {
+            let options = Address::parse_with(url, None, ip_address).unwrap().0;
+            assert_eq!(options.get_host(), host, "{url}");
+            assert!(matches!(options.get_ssl_mode(), PgSslMode::VerifyFull), "{url}");
         }
     }
 

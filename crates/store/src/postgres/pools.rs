@@ -197,7 +197,7 @@ pub(super) fn connections(
             }
             .boxed()
         })
-        .connect_lazy_with(address.options().clone());
+        .connect_lazy_with(address.options());
     Connections { pool, address: Arc::clone(address), watch: watch.cloned() }
 }
 

@@ -17,7 +17,7 @@ use sqlx::{
 };
 use tokio::time::timeout;
 
-use super::{Address, failover::Watch};
+use super::{Address, address::rereading_certificates, failover::Watch};
 
 /// A call without an answer is checked at this interval.
 const CHECK_EVERY: Duration = Duration::from_secs(8);
@@ -47,12 +47,8 @@ impl fmt::Debug for Connections {
 
 impl Connections {
     pub(crate) async fn acquire(&self) -> Result<Session, Error> {
-        const WRONG_PASSWORD: &str = "28P01";
         let mut acquired = self.pool.acquire().await;
-        if matches!(&acquired, Err(Error::Database(refusal)) if refusal.code().as_deref() == Some(WRONG_PASSWORD))
-            && let Some(options) = self.address.renewed()
-        {
-            self.pool.set_connect_options(options);
+        if acquired.as_ref().is_err_and(|error| self.renew_credentials(error)) {
             acquired = self.pool.acquire().await;
         }
         Ok(Session {
@@ -61,6 +57,22 @@ impl Connections {
             is_in_transaction: false,
             is_silent: false,
         })
+    }
+
+    /// After a failure to connect, picks up a rotated password or certificate. Returns whether that may be the remedy.
+    fn renew_credentials(&self, error: &Error) -> bool {
+        const WRONG_PASSWORD: &str = "28P01";
+        const NOT_AUTHORIZED: &str = "28000";
+        let code = error.as_database_error().and_then(|refusal| refusal.code());
+        if code.as_deref() == Some(WRONG_PASSWORD) {
+            let renewed = self.address.renewed();
+            return renewed.map(|options| self.pool.set_connect_options(options)).is_some();
+        }
+        // Any error can come from a certificate, since a server may refuse one by closing the connection.
+        self.pool.set_connect_options(rereading_certificates(&self.pool.connect_options()));
+        code.as_deref() == Some(NOT_AUTHORIZED)
+            || matches!(error, Error::Tls(_))
+            || matches!(error, Error::Io(cause) if cause.kind() == io::ErrorKind::InvalidData)
     }
 
     pub(crate) fn is(&self, other: &Self) -> bool {
@@ -73,7 +85,7 @@ impl Connections {
 
     async fn is_running(&self, sql: &str) -> bool {
         let ask = async {
-            let options = self.address.renewed().unwrap_or_else(|| self.address.options().clone());
+            let options = self.address.renewed().unwrap_or_else(|| self.address.options());
             let mut connection = options.connect().await?;
             let is_running =
                 sqlx::query_scalar(IS_RUNNING).bind(sql).fetch_one(&mut connection).await;
