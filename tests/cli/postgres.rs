@@ -16,6 +16,8 @@ use crate::cli::{
 use crate::support::TIMEOUT;
 
 const PASSWORD: &str = "p@ss word/#1";
+const END_SESSIONS: &str =
+    "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE usename = 'attestry'";
 
 struct Server {
     cluster: Cluster,
@@ -149,9 +151,7 @@ fn a_rotated_password_or_certificate_needs_no_restart() {
     let scene = Scene::with(&with(&[], &options));
     server.cluster.run("ALTER ROLE attestry PASSWORD 'rotated'");
     fs::write(server.password.path(), "rotated\n").unwrap();
-    server.cluster.run(
-        "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE usename = 'attestry'",
-    );
+    server.cluster.run(END_SESSIONS);
     let invite = || scene.run("admin", &["invite", "--role", "contractor"]);
     crate::support::wait::until("a write with the new password", || {
         (invite().code == DONE).then_some(())
@@ -159,6 +159,40 @@ fn a_rotated_password_or_certificate_needs_no_restart() {
     server.cluster.run("recertify");
     crate::support::wait::until("a write with the new certificate", || {
         (invite().code == DONE).then_some(())
+    });
+}
+
+#[test]
+fn a_new_connection_does_not_trust_a_withdrawn_certificate_authority() {
+    let (server, other) = (Server::start(), Server::start());
+    let authority = tempfile::NamedTempFile::new().unwrap();
+    let certificate = |of: &Server| format!("{}/server.crt", of.cluster.home);
+    let trust = |it: &Server| fs::write(authority.path(), fs::read(certificate(it)).unwrap());
+    let mut options = server.options("ledger");
+    options[1] = options[1].replace(&certificate(&server), text(authority.path()));
+    trust(&server).unwrap();
+    let scene = Scene::with(&with(&[], &options));
+    let invite = || scene.run("admin", &["invite", "--role", "contractor"]).code;
+
+    trust(&other).unwrap();
+    server.cluster.run(END_SESSIONS);
+    // The first attempt may fail on an old connection, whatever the service trusts.
+    assert_eq!([invite(), invite()], [SERVICE; 2]);
+    trust(&server).unwrap();
+    until("a write with the restored authority", || (invite() == DONE).then_some(()));
+}
+
+#[test]
+fn the_host_in_the_url_outranks_the_address_in_the_environment() {
+    let server = Server::start();
+    let mut options = server.options("ledger");
+    options[1] = format!("postgres://attestry@localhost:{}/ledger", server.port);
+    // The server does not listen at this address.
+    let elsewhere = [("PGHOSTADDR", "127.0.0.2".to_owned())];
+    let scene = Scene::served_by(|data| Service::start_in(data, &with(&[], &options), &elsewhere));
+    server.cluster.run(END_SESSIONS);
+    until("a write on a new connection", || {
+        (scene.run("admin", &["invite", "--role", "contractor"]).code == DONE).then_some(())
     });
 }
 

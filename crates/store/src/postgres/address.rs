@@ -1,7 +1,7 @@
 //! Where a database is, and how to sign in to it.
 
 use std::{
-    fmt,
+    fmt, io,
     net::IpAddr,
     panic::{RefUnwindSafe, UnwindSafe},
     sync::Arc,
@@ -12,6 +12,7 @@ use sqlx::{
     ConnectOptions as _, PgConnection,
     postgres::{PgConnectOptions, PgSslMode},
 };
+use tokio::{net::TcpStream, time::timeout};
 
 use super::PostgresError;
 
@@ -38,7 +39,12 @@ const PARAMETERS: [&str; 12] = [
 
 /// A PostgreSQL database and its credentials. It displays without them.
 #[derive(Clone)]
-pub struct Address(PgConnectOptions, Option<PasswordSource>);
+pub struct Address {
+    options: PgConnectOptions,
+    password_source: Option<PasswordSource>,
+    /// Whether the driver, left to itself, would connect to `PGHOSTADDR` instead of the host in the URL.
+    is_redirected: bool,
+}
 
 // A released interface. Only the driver's cached TLS settings are mutable, and an address never fills that cache.
 impl UnwindSafe for Address {}
@@ -58,7 +64,7 @@ impl Address {
         Self::parse_with(url.trim(), password, ip_address)
     }
 
-    /// The driver connects to `ip_address`, the value of `PGHOSTADDR`, unless the URL has a `hostaddr` of its own.
+    /// `ip_address`, the value of `PGHOSTADDR`, is the default host.
     fn parse_with(
         url: &str,
         password: Option<&str>,
@@ -74,8 +80,6 @@ impl Address {
             let known = PARAMETERS.join(", ");
             return Err(PostgresError::Url(format!("it has a parameter other than {known}")));
         }
-        let in_url = parameters.rsplit('&').find_map(|it| it.strip_prefix("hostaddr="));
-        let ip_address = in_url.and_then(|it| it.parse().ok()).or(ip_address);
         let url = with_address_as_host(url, ip_address);
         let mut options: PgConnectOptions = url.parse().map_err(|error| match error {
             sqlx::Error::Configuration(cause) => PostgresError::Url(cause.to_string()),
@@ -88,7 +92,7 @@ impl Address {
         }
         let has_mode =
             names.contains(&"sslmode") || !matches!(options.get_ssl_mode(), PgSslMode::Prefer);
-        if !has_mode && !is_local(&options, ip_address) {
+        if !has_mode && !is_local(&options) {
             options = options.ssl_mode(PgSslMode::VerifyFull);
         }
         if let Some(password) = password {
@@ -97,8 +101,11 @@ impl Address {
         if options.get_application_name().is_none() {
             options = options.application_name("attestry");
         }
+        let is_redirected = options.get_socket().is_none()
+            && ip_address.is_some_and(|address| options.get_host().parse() != Ok(address));
         // PgBouncer refuses this startup parameter by default, and no float is read as text.
-        Ok(Self(options.extra_float_digits(None).statement_cache_capacity(STATEMENTS_KEPT), None))
+        let options = options.extra_float_digits(None).statement_cache_capacity(STATEMENTS_KEPT);
+        Ok(Self { options, password_source: None, is_redirected })
     }
 
     /// Asks `source` for the password whenever the server refuses the last one, so that a rotation needs no restart.
@@ -108,21 +115,34 @@ impl Address {
         self,
         source: impl Fn() -> Option<String> + Send + Sync + RefUnwindSafe + 'static,
     ) -> Self {
-        Self(self.0, Some(Arc::new(source)))
+        Self { password_source: Some(Arc::new(source)), ..self }
     }
 
-    /// The options with the current password, if it has a source.
-    pub(super) fn renewed(&self) -> Option<PgConnectOptions> {
-        Some(self.options().password(&self.1.as_ref()?()?))
+    /// The password as it is now, if it has a source.
+    pub(super) fn current_password(&self) -> Option<String> {
+        self.password_source.as_ref()?()
     }
 
     pub(super) fn options(&self) -> PgConnectOptions {
-        rereading_certificates(&self.0)
+        self.options.clone()
+    }
+
+    /// The IP address at which the host answers, if the driver needs it in place of `PGHOSTADDR`, which it cannot unset.
+    pub(super) async fn locate(&self) -> io::Result<Option<IpAddr>> {
+        if !self.is_redirected {
+            return Ok(None);
+        }
+        let probe = TcpStream::connect((self.options.get_host(), self.options.get_port()));
+        Ok(Some(timeout(CONNECT_WITHIN, probe).await??.peer_addr()?.ip()))
+    }
+
+    /// Opens a connection outside any pool. `password` replaces the one that the address started with.
+    pub(super) async fn open(&self, password: Option<String>) -> Result<PgConnection, sqlx::Error> {
+        changed(self.options(), self.locate().await?, password).connect().await
     }
 
     pub(super) async fn connect(&self) -> Result<PgConnection, PostgresError> {
-        let options = self.options();
-        let reason = match tokio::time::timeout(CONNECT_WITHIN, options.connect()).await {
+        let reason = match timeout(CONNECT_WITHIN, self.open(None)).await {
             Ok(Ok(connection)) => return Ok(connection),
             Ok(Err(error)) => explain(&error),
             Err(_) => "no answer; check the host, the port and any firewall".to_owned(),
@@ -131,31 +151,42 @@ impl Address {
     }
 }
 
-/// A copy that reads the certificate files again. The driver keeps those of the first connection until a TLS option is set.
-pub(super) fn rereading_certificates(options: &PgConnectOptions) -> PgConnectOptions {
-    options.clone().ssl_mode(options.get_ssl_mode())
+/// Sets what is given, and has the next connection read the certificate files. The driver would keep those of the first
+/// connection until a TLS option is set.
+pub(super) fn changed(
+    mut options: PgConnectOptions,
+    ip_address: Option<IpAddr>,
+    password: Option<String>,
+) -> PgConnectOptions {
+    if let Some(address) = ip_address {
+        options = options.hostaddr(address);
+    }
+    if let Some(password) = password {
+        options = options.password(&password);
+    }
+    let mode = options.get_ssl_mode();
+    options.ssl_mode(mode)
 }
 
-/// Makes `hostaddr` the host, and `ip_address` the default host. Otherwise the driver would keep its own default, and either
-/// use the local socket or report a remote server as `localhost`.
+/// Makes `hostaddr` the host, and `ip_address` the default host. The host alone then decides where a connection goes and
+/// which certificate it needs.
 fn with_address_as_host(url: &str, ip_address: Option<IpAddr>) -> String {
     let (start, parameters) = url.split_once('?').unwrap_or((url, ""));
     let has_host = start.split('/').nth(2).is_some_and(|authority| !authority.is_empty());
     let default = ip_address.filter(|_| !has_host).map(|address| format!("host={address}"));
     let given = parameters.split('&').map(|it| match it.strip_prefix("hostaddr=") {
-        Some(address) => format!("{it}&host={address}"),
+        Some(address) => format!("host={address}"),
         None => it.to_owned(),
     });
     format!("{start}?{}", Vec::from_iter(default.into_iter().chain(given)).join("&"))
 }
 
-fn is_local(options: &PgConnectOptions, ip_address: Option<IpAddr>) -> bool {
+fn is_local(options: &PgConnectOptions) -> bool {
     let host = options.get_host();
-    let is_loopback =
-        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
     options.get_socket().is_some()
         || host.starts_with('/')
-        || is_loopback && ip_address.is_none_or(|address| address.is_loopback())
+        || host == "localhost"
+        || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
 }
 
 fn explain(error: &sqlx::Error) -> String {
@@ -165,7 +196,7 @@ fn explain(error: &sqlx::Error) -> String {
             refusal.message()
         ),
         sqlx::Error::Database(refusal) => refusal.message().to_owned(),
-        sqlx::Error::Io(cause) if cause.kind() == std::io::ErrorKind::InvalidData => {
+        sqlx::Error::Io(cause) if cause.kind() == io::ErrorKind::InvalidData => {
             format!(
                 "{cause}; name the server's certificate authority with sslrootcert=FILE in the URL"
             )
@@ -182,7 +213,7 @@ fn explain(error: &sqlx::Error) -> String {
 
 impl fmt::Display for Address {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let options = &self.0;
+        let options = &self.options;
         let database = options.get_database().unwrap_or(options.get_username());
         write!(formatter, "PostgreSQL database \"{database}\" at ")?;
         match options.get_socket() {
@@ -207,10 +238,10 @@ mod tests {
             ("postgres:///ledger?host=/run/postgresql", false),
             ("postgres:///ledger?hostaddr=10.0.0.7", true),
             ("postgres://a@localhost/ledger?hostaddr=10.0.0.7", true),
-            ("postgres:///ledger?hostaddr=10.0.0.7&host=localhost", true),
+            ("postgres:///ledger?hostaddr=10.0.0.7&host=localhost", false),
             ("postgres:///ledger?hostaddr=::1", false),
         ] {
-            let mode = Address::parse(url, None).unwrap().0.get_ssl_mode();
+            let mode = Address::parse(url, None).unwrap().options.get_ssl_mode();
             assert_eq!(matches!(mode, PgSslMode::VerifyFull), is_verified, "{url}");
         }
     }
@@ -223,9 +254,9 @@ mod tests {
             ("postgres://a@db/ledger?port=6432&hostaddr=10.0.0.7", None, "10.0.0.7"),
             ("postgres:///ledger", remote, "10.0.0.7"),
             ("postgres:///ledger?host=db", remote, "db"),
-            ("postgres://a@localhost/ledger", remote, "localhost"),
+            ("postgres://a@db/ledger", remote, "db"),
         ] {
-            let options = Address::parse_with(url, None, ip_address).unwrap().0;
+            let options = Address::parse_with(url, None, ip_address).unwrap().options;
             assert_eq!(options.get_host(), host, "{url}");
             assert!(matches!(options.get_ssl_mode(), PgSslMode::VerifyFull), "{url}");
         }

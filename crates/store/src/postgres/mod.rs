@@ -194,7 +194,7 @@ impl Database {
 
     async fn upgrade(&self) -> Result<(), StoreError> {
         let pool = pools::connections(&self.address, Role::Ledger, self.owner, None);
-        let upgraded = schema::upgrade(&pool.pool).await;
+        let upgraded = async { schema::upgrade(pool.connected().await?).await }.await;
         pool.close().await;
         upgraded
     }

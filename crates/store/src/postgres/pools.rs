@@ -198,7 +198,7 @@ pub(super) fn connections(
             .boxed()
         })
         .connect_lazy_with(address.options());
-    Connections { pool, address: Arc::clone(address), watch: watch.cloned() }
+    Connections::new(pool, Arc::clone(address), watch.cloned())
 }
 
 async fn set_up(

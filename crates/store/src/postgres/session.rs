@@ -6,18 +6,18 @@
 use std::{
     fmt, io,
     pin::pin,
-    sync::Arc,
+    sync::{Arc, Mutex, PoisonError},
     time::{Duration, Instant},
 };
 
 use futures_util::{FutureExt as _, future::BoxFuture};
 use sqlx::{
-    ConnectOptions as _, Connection as _, Error, PgConnection, PgPool, Postgres,
-    pool::PoolConnection,
+    Connection as _, Error, PgConnection, PgPool, Postgres, pool::PoolConnection,
+    postgres::PgConnectOptions,
 };
 use tokio::time::timeout;
 
-use super::{Address, address::rereading_certificates, failover::Watch};
+use super::{Address, address::changed, failover::Watch};
 
 /// A call without an answer is checked at this interval.
 const CHECK_EVERY: Duration = Duration::from_secs(8);
@@ -34,9 +34,11 @@ const IS_RUNNING: &str = "SELECT EXISTS (SELECT 1 FROM pg_stat_activity
 /// A pool of connections.
 #[derive(Clone)]
 pub(crate) struct Connections {
-    pub(super) pool: PgPool,
+    pool: PgPool,
     pub(super) address: Arc<Address>,
     pub(super) watch: Option<Arc<Watch>>,
+    /// Whether the host was located since the pool last failed. The lock also orders changes to the pool's options.
+    is_located: Arc<Mutex<bool>>,
 }
 
 impl fmt::Debug for Connections {
@@ -46,10 +48,18 @@ impl fmt::Debug for Connections {
 }
 
 impl Connections {
+    pub(super) fn new(pool: PgPool, address: Arc<Address>, watch: Option<Arc<Watch>>) -> Self {
+        Self { pool, address, watch, is_located: Arc::default() }
+    }
+
     pub(crate) async fn acquire(&self) -> Result<Session, Error> {
-        let mut acquired = self.pool.acquire().await;
-        if acquired.as_ref().is_err_and(|error| self.renew_credentials(error)) {
-            acquired = self.pool.acquire().await;
+        const WRONG_PASSWORD: &str = "28P01";
+        let mut acquired = self.take(None).await;
+        let refusal = acquired.as_ref().err().and_then(Error::as_database_error);
+        if refusal.and_then(|it| it.code()).as_deref() == Some(WRONG_PASSWORD)
+            && let Some(password) = self.address.current_password()
+        {
+            acquired = self.take(Some(password)).await;
         }
         Ok(Session {
             connection: Some(acquired?),
@@ -59,20 +69,23 @@ impl Connections {
         })
     }
 
-    /// After a failure to connect, picks up a rotated password or certificate. Returns whether that may be the remedy.
-    fn renew_credentials(&self, error: &Error) -> bool {
-        const WRONG_PASSWORD: &str = "28P01";
-        const NOT_AUTHORIZED: &str = "28000";
-        let code = error.as_database_error().and_then(|refusal| refusal.code());
-        if code.as_deref() == Some(WRONG_PASSWORD) {
-            let renewed = self.address.renewed();
-            return renewed.map(|options| self.pool.set_connect_options(options)).is_some();
+    /// Takes a connection from the pool. A new one reads the certificate files, and uses `password` if that is given.
+    async fn take(&self, password: Option<String>) -> Result<PoolConnection<Postgres>, Error> {
+        let lock = || self.is_located.lock().unwrap_or_else(PoisonError::into_inner);
+        let was_located = *lock();
+        let ip_address = if was_located { None } else { Box::pin(self.address.locate()).await? };
+        {
+            let mut is_located = lock();
+            let options = PgConnectOptions::clone(&self.pool.connect_options());
+            self.pool.set_connect_options(changed(options, ip_address, password));
+            *is_located |= !was_located;
         }
-        // Any error can come from a certificate, since a server may refuse one by closing the connection.
-        self.pool.set_connect_options(rereading_certificates(&self.pool.connect_options()));
-        code.as_deref() == Some(NOT_AUTHORIZED)
-            || matches!(error, Error::Tls(_))
-            || matches!(error, Error::Io(cause) if cause.kind() == io::ErrorKind::InvalidData)
+        self.pool.acquire().await.inspect_err(|_| *lock() = false)
+    }
+
+    /// The driver's pool, once it has a connection to the right server.
+    pub(super) async fn connected(&self) -> Result<&PgPool, Error> {
+        self.take(None).await.map(|_| &self.pool)
     }
 
     pub(crate) fn is(&self, other: &Self) -> bool {
@@ -85,8 +98,7 @@ impl Connections {
 
     async fn is_running(&self, sql: &str) -> bool {
         let ask = async {
-            let options = self.address.renewed().unwrap_or_else(|| self.address.options());
-            let mut connection = options.connect().await?;
+            let mut connection = self.address.open(self.address.current_password()).await?;
             let is_running =
                 sqlx::query_scalar(IS_RUNNING).bind(sql).fetch_one(&mut connection).await;
             connection.close().await?;
