@@ -83,10 +83,9 @@ use std::sync::{
     atomic::{AtomicBool, Ordering},
 };
 
-/// Boxes the future of a domain's public method, so that it is compiled once, and not again in each crate that awaits it.
-use async_recursion::async_recursion as boxed;
 use attestry_connectors::raster::{OfficeProgram, PageDrawer};
 use attestry_log::Log;
+use attestry_macros::boxed;
 use attestry_platform::{clock::Clock, disk::Disk, entropy::Entropy, opaque::Opaque};
 use attestry_scrub::{ocr::Ocr, recognize::Recognizer};
 use attestry_store::{full::FullLedger, ledger::Ledger};
