@@ -1,11 +1,15 @@
 """Runs a Rust test binary, and reads its results."""
 
 import json
+import os
 import shutil
+import subprocess
+import sys
 from collections.abc import Mapping, Sequence
+from functools import cache
 
 from .build import TestBinary
-from .paths import CORES
+from .paths import CORES, ROOT
 from .steps import Context, Failure, TestResult
 
 
@@ -21,6 +25,8 @@ def run_tests(
     """Adds the results to the step, and logs the output of each test that fails."""
     # The harness reports times only as an unstable option, which RUSTC_BOOTSTRAP allows. Nothing is compiled with it.
     settings = {"RUSTC_BOOTSTRAP": "1", "CARGO_MANIFEST_DIR": str(binary.folder), "CARGO": shutil.which("cargo") or ""}
+    if binary.is_unit:
+        settings |= _library_path()
     options = ("-Zunstable-options", "--format=json", "--report-time", f"--test-threads={threads}")
     label = f" [{env['TEST_ENGINE']}]" if env and "TEST_ENGINE" in env else ""
     running: set[str] = set()
@@ -50,6 +56,14 @@ def run_tests(
 def list_tests(context: Context, binary: TestBinary, arguments: Sequence[str] = ()) -> list[str]:
     listed = context.lines(binary.path, "--list", "--format=terse", *arguments, cwd=binary.folder)
     return [line.removesuffix(": test") for line in listed]
+
+
+@cache
+def _library_path() -> dict[str, str]:
+    """The unit tests of a procedural macro load Rust's standard library dynamically."""
+    variable = "DYLD_FALLBACK_LIBRARY_PATH" if sys.platform == "darwin" else "LD_LIBRARY_PATH"
+    folder = subprocess.check_output(["rustc", "--print", "target-libdir"], cwd=ROOT, text=True).strip()
+    return {variable: os.pathsep.join(filter(None, [folder, os.environ.get(variable)]))}
 
 
 def _test_event(line: str) -> dict | None:

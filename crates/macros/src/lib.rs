@@ -1,5 +1,7 @@
 //! The `#[boxed]` attribute.
 
+#![forbid(unsafe_code)]
+
 use proc_macro::TokenStream;
 use quote::{ToTokens as _, quote};
 use syn::{
